@@ -14,7 +14,7 @@ _TIMEOUT = 60.0
 
 @pytest.fixture(scope="session")
 def statehouse_settings() -> dict[str, str]:
-    """The environment variables of the nodes, such as STATEHOUSE_AGENT_STRICT. Override it in `conftest.py`."""
+    """The environment variables of the nodes, such as STATEHOUSE_AGENT_STRICT. Override it with session scope."""
     return {}
 
 
@@ -45,7 +45,7 @@ def statehouse_client(statehouse_address: str, statehouse_namespace: str) -> Ite
 
 @pytest.fixture
 def statehouse_houses(statehouse_client: Client) -> Iterator[Client]:
-    """Points every `House` at this test's namespace, and yields its client. `NOT_DONE` counts without `settle_after`."""
+    """A client of this test's namespace, to which every `House` then points. `NOT_DONE` counts at once."""
     # Every run of pytest imports this plugin.
     from ..runs._house.connection import redirected
     from ..runs._serving.registry import declaring_for_test
@@ -63,7 +63,7 @@ def statehouse_session_cluster(statehouse_settings: dict[str, str]) -> Iterator[
 
 @pytest.fixture
 def statehouse_cluster(statehouse_session_cluster: Cluster) -> Cluster:
-    """Three durable nodes that all tests share; see `Cluster.kill_leader`.
+    """Three durable nodes that all tests share, with `addresses`, `kill_leader()` and `restart()`.
 
     Nodes that earlier tests killed are restarted first.
     """

@@ -27,15 +27,25 @@ T = TypeVar("T")
 
 
 class HouseGuardOptions(TypedDict, total=False):
-    """The options of a guard that `Guard` describes. Its functions take the guarded function's parameters by name."""
+    """The options that `guard` and `mcp_guard` share. Their functions take the guarded function's parameters by name."""
 
     approval: bool | Callable[..., bool]
-    approval_ttl: float
+    """True, or a predicate that selects the calls that wait for a person. A key that a person has refused needs an
+    approval from then on."""
     reconcile: Callable[..., Any] | None
+    """Looks up an unknown outcome, and returns `Done(result)`, `NOT_DONE` or `UNKNOWN`. An exception or any other value
+    counts as `UNKNOWN`."""
     safe_errors: tuple[type[BaseException], ...]
-    settle_after: float
-    claim: float
+    """The exceptions that prove that nothing happened. An error result, such as MCP's `isError`, counts as
+    `ErrorResult`. A built-in class, such as `ValueError`, does not match an error of an inner guard."""
     keep: float
+    """How long a key and its result are kept: 30 days, at most 3,650."""
+    approval_ttl: float
+    """How long a request can be decided and used: 7 days, at most 365."""
+    settle_after: float
+    """How long a lost request may still take effect: 30 s. `NOT_DONE` counts only after this time."""
+    claim: float
+    """How long after its last heartbeat a worker inside the function counts as dead: 30 s, at most one day."""
     external: bool
     """Whether a rollback of the handles' database transactions cannot undo the effect. Otherwise none may be open."""
 
@@ -115,18 +125,23 @@ class House(BaseRecorder):
         JSON by its annotation raises `GuardError` before any request.
 
         Args:
-            key: The name of the parameter that is the business key, a function of parameters, or `once_per_run`.
-            name: The tool's name in keys, approvals and holds; by default that of the function.
-            labels: The call's labels, or a function of parameters that returns them.
-            ignore: The handles, such as a client. They are passed on, but neither shown nor compared.
-            notes: The parameters with free text, which is shown and stored, but not compared.
-            receiver: The attribute, or the function of `self`, that identifies a method's object. An approval requires it.
-            execute_approved: Whether `serve` executes an approved call that was made outside a run.
-            pending: With "result", a paused call outside a run returns a text for the model instead of raising.
-            wait: Seconds for which such a call first waits for the end of its pause.
+            key: An argument's name, a function of arguments that returns a string or an integer, or `once_per_run`:
+                once per run with these arguments. In Python, the function may also take `run`.
+            name: The tool's name in keys, approvals, limits and holds. In Python, it defaults to the function's, and a
+                second function with that name is refused.
+            labels: The call's labels, or a function of arguments that returns them. They add to those of its run.
+            ignore: Names handles, such as `["client"]`. They are passed on, but neither shown nor compared.
+            notes: Names free text that a model rewords, such as `["reason"]`. It is shown, but not compared. The
+                approved text executes, unless the mask has changed it; without an approval, the caller's does.
+            receiver: Identifies the object of a method, by a function or in Python an attribute's name. A method with
+                an `approval` needs it. **Without it, all objects of a class share their keys and results**.
+            execute_approved: Whether `serve` executes an approved call that was made outside a run. Otherwise only a
+                repeated call does.
+            pending: With `"result"`, a paused call outside a run returns a text for the model instead of raising.
+            wait: How long such a call first waits for the end of its pause.
             dashboard: The URL for the approval's link in that text; by default a local node's, or port 3030 of the
                 first node.
-            options: `reconcile` returns `Done(result)`, `NOT_DONE` or `UNKNOWN`.
+            options: `approval`, `reconcile`, `safe_errors` and the others of `HouseGuardOptions`. Durations are seconds.
         """
         _require_keywords(misplaced)
         waiting = self._pending_if(pending, wait, dashboard, execute_approved)

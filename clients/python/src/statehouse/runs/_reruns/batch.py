@@ -48,7 +48,8 @@ class BatchOptions(TypedDict, total=False):
     score: Callable[[RerunResult], Awaitable[float | None] | float | None]
     """Rates each case that was compared to its end."""
     store: Client | AsyncClient | None
-    """A client of the recordings' namespace, in which the report is stored for the dashboard."""
+    """A client of the recordings' namespace, which stores the report for the dashboard, for 90 days. A case is erased or
+    deleted with its conversation."""
     name: str
     """The stored report's title. Erasure does not remove it."""
     progress: bool

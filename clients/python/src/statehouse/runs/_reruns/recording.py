@@ -155,15 +155,17 @@ class Recording:
         """Returns a context in which agents get their tool results from this recording. Guarded tools never run.
 
         Args:
-            model: With "recorded", the model's responses are replayed, and the first difference raises `Diverged`. With
-                "live", the real model is called, and the context's `result` lists the differences.
-            live: The unguarded tools that really run.
-            state: Whether the temporary timelines that replace main hold the state at the time of the recording, or
-                the current state. A rerun that reads no state needs no server.
-            ignore: The parts that are not compared: "instructions", "model", "tools", "settings", "dates", an
-                argument such as "refund.reason", or the matches of a compiled regular expression. With "interrupts",
-                the application's own interrupts do not get their recorded answers.
-            max_cost: The amount in USD after which a live rerun raises `SpendingLimitReached`.
+            model: With `"recorded"`, the default, the model's responses are replayed, and the first difference raises
+                `Diverged`. With `"live"`, the agent's model is called, and the result lists the differences.
+            live: The unguarded tools and hosted MCP servers that really run. Name your read-only tools, so that a
+                reworded query does not end the case, and a subagent's tool to test that subagent.
+            state: The client and `StatehouseStore` use temporary timelines, with the `"recorded"` state (default) or
+                the `"current"` one. A rerun that reads no state needs no server.
+            ignore: The parts that are not compared: `"instructions"`, `"model"`, `"tools"`, `"settings"`, `"dates"`, an
+                argument such as `"refund.reason"`, or the matches of a compiled regular expression. With
+                `"interrupts"`, the application's own interrupts do not get their recorded answers.
+            max_cost: The amount in USD after which a live rerun stops with `SpendingLimitReached`. Calls in flight can
+                exceed it, and a response without a price stops the remaining calls.
         """
         # Programs written for 0.2 may import their agent inside an offline rerun.
         install_hooks(is_required=model == "live")

@@ -32,10 +32,15 @@ record JsonRpc(AgentEngine engine, Place place, int depthMax) {
     /** Once the responses of a batch are this long, its remaining requests are not run. */
     static final int RESPONSES_CHARS_MAX = 8 << 20;
 
+    /** The body is not JSON, has a duplicate member, or nests deeper than 200 (HTTP 400). */
     private static final int PARSE_ERROR = -32700;
+    /** Invalid request, empty batch, or batch of more than 100. */
     private static final int INVALID_REQUEST = -32600;
+    /** Unknown method; {@code data} suggests the closest name. */
     private static final int METHOD_NOT_FOUND = -32601;
+    /** The parameter named in {@code data} is missing, malformed or too large. */
     private static final int INVALID_PARAMS = -32602;
+    /** Any other error. If the outcome is unknown, the message includes the transaction id. */
     private static final int APPLICATION_ERROR = -32603;
 
     /**

@@ -17,6 +17,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Generates the manual's tables of error codes, exit codes and reasons from the comments of their constants. */
 class ErrorsPageTest {
     private static final String PAGE = "errors.md";
+    private static final Pattern JSON_RPC_CODE = Pattern.compile("/\\*\\*(.*)\\*/\n.* = (-32\\d+);");
 
     @Test
     void errorCodesAreCurrent() throws IOException {
@@ -64,6 +66,22 @@ class ErrorsPageTest {
                                 .map(code ->
                                         "| %s | `%s` | %s |\n".formatted(code.argument(), code.name(), code.comment()))
                                 .collect(Collectors.joining()));
+    }
+
+    @Test
+    void jsonRpcCodesAreCurrent() throws IOException {
+        String source = Files.readString(Path.of("src/main/java/io/statehouse/node/http/JsonRpc.java"));
+        String rows = JSON_RPC_CODE
+                .matcher(source)
+                .results()
+                .map(code -> "| %s | %s |\n".formatted(code.group(2), EnumConstant.markdown(code.group(1))))
+                .collect(Collectors.joining());
+
+        assertThat(source.lines())
+                .filteredOn(line -> line.contains(" = -32"))
+                .as("every code has a comment")
+                .hasSameSizeAs(rows.lines().toList());
+        GeneratedBlock.assertCurrent(PAGE, "JsonRpc.java", "| code | cause |\n|---|---|\n" + rows);
     }
 
     @Test

@@ -23,7 +23,8 @@ public record EnumConstant(String name, String argument, String comment) {
                 .toList();
     }
 
-    private static String markdown(String javadoc) {
+    /** Returns the text of a comment as one line of Markdown. */
+    public static String markdown(String javadoc) {
         return javadoc.replaceAll("\\n +\\*", "")
                 .replaceAll("\\{@code ([^}]*)}", "`$1`")
                 .strip();
