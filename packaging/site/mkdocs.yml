@@ -126,7 +126,6 @@ nav:
       - events.md
       - agent-methods.md
       - compatibility-api.md
-      - thread-markers.md
       - benchmarks.md
       - Example applications:
           - examples/support-desk/README.md

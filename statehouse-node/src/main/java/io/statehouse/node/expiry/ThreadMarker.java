@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An adapter's declaration of a thread: its keys, and whether work is pending. {@code docs/thread-markers.md} defines the format.
+ * An adapter's declaration of a thread: its keys, and whether work is pending. {@code docs/design/agents.md} defines the format.
  *
  * <p>Every release of an adapter writes the head when it changes a thread, and only newer ones write the marker with it. A head that
  * is newer than the marker therefore shows that the marker is stale.
