@@ -11,6 +11,7 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.statehouse.client.Approvals;
 import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;
+import io.statehouse.client.runs.CallInfo;
 import io.statehouse.client.runs.CallRefusedException;
 import io.statehouse.client.runs.Finding;
 import io.statehouse.client.runs.GuardException;
@@ -85,6 +86,7 @@ class GuardedCallsTest {
     static class Bank {
         final List<String> paid = new CopyOnWriteArrayList<>();
         final List<GuardedCallEvent> events = new CopyOnWriteArrayList<>();
+        final List<String> lookedUp = new CopyOnWriteArrayList<>();
         volatile Callable<?> before = () -> null;
         volatile Callable<?> after = () -> null;
         volatile boolean isDown;
@@ -114,7 +116,8 @@ class GuardedCallsTest {
             return receipts(invoice);
         }
 
-        Finding find(String invoice) {
+        Finding find(String invoice, String reason) {
+            bank.lookedUp.add(reason);
             Assert.state(!bank.isDown, "the bank is down");
             return bank.paid.stream().anyMatch(one -> one.startsWith(invoice))
                     ? Finding.done(receipts(invoice))
@@ -381,6 +384,62 @@ class GuardedCallsTest {
             payments.pay("A", BigDecimal.ONE, "corrected");
         });
         assertThat(bank.paid).containsExactly("A 1 corrected");
+    }
+
+    @Test
+    void repeatAfterNotDoneExecutesItsOwnNotesUnderTheSameIdempotencyKey() {
+        List<String> keys = new ArrayList<>();
+        bank.before = () -> {
+            keys.add(CallInfo.current().orElseThrow().idempotencyKey());
+            if (keys.size() == 1) {
+                throw new IOException("the reason is too long");
+            }
+            return null;
+        };
+        application.withPropertyValues("statehouse.serve=false").run(context -> {
+            Payments payments = context.getBean(Payments.class);
+            assertThatThrownBy(() -> payments.pay("A", BigDecimal.TEN, "invalid"))
+                    .isInstanceOf(RunPausedException.class);
+
+            payments.pay("A", BigDecimal.TEN, "corrected");
+        });
+        assertThat(bank.paid).containsExactly("A 10 corrected");
+        assertThat(bank.lookedUp).hasSizeGreaterThan(1).containsOnly("invalid");
+        assertThat(keys).containsExactly(keys.get(0), keys.get(0));
+    }
+
+    @Test
+    void repeatOfAnApprovedCallExecutesTheApprovedNotes() {
+        application.withPropertyValues("statehouse.serve=false").run(context -> {
+            Payments payments = context.getBean(Payments.class);
+            assertThatThrownBy(() -> payments.pay("A", LARGE, "shown")).isInstanceOf(RunPausedException.class);
+            Applications.approveAll(context);
+
+            payments.pay("A", LARGE, "reworded");
+        });
+        assertThat(bank.paid).containsExactly("A 900.00 shown");
+    }
+
+    @Test
+    void backgroundCallExecutesTheNotesOfTheLatestAttempt() {
+        application.withPropertyValues("statehouse.serve=false").run(context -> {
+            Payments payments = context.getBean(Payments.class);
+            bank.before = () -> {
+                throw new Declined();
+            };
+            assertThatThrownBy(() -> payments.pay("A", BigDecimal.TEN, "invalid"))
+                    .isInstanceOf(Declined.class);
+            bank.before = () -> {
+                throw new IOException("timeout");
+            };
+            assertThatThrownBy(() -> payments.pay("A", BigDecimal.TEN, "corrected"))
+                    .isInstanceOf(RunPausedException.class);
+        });
+        bank.before = () -> null;
+
+        application.run(context -> await().atMost(Applications.DEADLINE).until(() -> !bank.paid.isEmpty()));
+
+        assertThat(bank.paid).containsExactly("A 10 corrected");
     }
 
     @Test

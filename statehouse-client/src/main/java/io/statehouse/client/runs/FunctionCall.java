@@ -36,7 +36,7 @@ final class FunctionCall {
     /** The run that a server has acquired for this call. */
     private @Nullable Run served;
 
-    /** The arguments with the notes that were approved. */
+    /** The arguments with the notes that the server has chosen. */
     private Json approved;
 
     /**
@@ -186,6 +186,8 @@ final class FunctionCall {
             Map<String, String> added = new HashMap<>(declared.labels());
             added.entrySet().removeAll(run.ownership().info().labels().entrySet());
             step.addedLabels = added;
+            // A served call has the notes of its first caller, which must not replace those of a later attempt.
+            step.hasCallersNotes = served == null && !declared.notes().isEmpty();
         }
         ToolResult result;
         try {

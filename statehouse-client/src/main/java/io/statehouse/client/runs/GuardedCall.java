@@ -49,6 +49,10 @@ final class GuardedCall {
                 "holder", settings.agent() + "@" + ProcessHandle.current().pid());
         request.add("within", call.within());
         request.add("replay", call.replayed());
+        if (call.hasCallersNotes) {
+            // A revision replaces the defaults, but never this member.
+            request.add("notes", request.get("defaults").deepCopy());
+        }
         if (!call.addedLabels.isEmpty()) {
             request.add("labels", Trees.of(call.addedLabels));
         }

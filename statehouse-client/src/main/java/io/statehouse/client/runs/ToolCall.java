@@ -43,6 +43,9 @@ final class ToolCall {
     /** The labels that a function's guard adds to those of the run. */
     Map<String, String> addedLabels = Map.of();
 
+    /** Whether the members that validation adds are a caller's free text, instead of generated defaults. */
+    boolean hasCallersNotes;
+
     /** Whether this call starts its run with its decision, and completes it with its result. */
     boolean isDirect;
 
