@@ -3,6 +3,7 @@ package io.statehouse.springai;
 import io.statehouse.client.StatehouseException;
 import io.statehouse.client.runs.GuardException;
 import io.statehouse.client.runs.RunLostException;
+import io.statehouse.client.runs.RunNotRestorableException;
 import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.client.runs.SessionBusyException;
 import java.util.HashMap;
@@ -68,16 +69,20 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                 return chain.nextStream(request);
             }
             return Flux.usingWhen(
-                    Mono.just(turn.run),
-                    run -> admission(turn, request)
-                            .thenMany(Flux.defer(() -> CurrentRequest.preparing(
-                                    turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))))
-                            .map(response -> unwrap(turn, response))
-                            .doOnNext(response -> noteAnswer(turn, response))
-                            .onErrorMap(ToolWrappingAdvisor::ownCause),
-                    run -> ModelStep.blocking(() -> complete(turn)),
-                    (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
-                    run -> ModelStep.blocking(() -> run.fail(new CancellationException("the stream was canceled"))));
+                            Mono.just(turn.run),
+                            run -> admission(turn, request)
+                                    .thenMany(Flux.defer(() -> CurrentRequest.preparing(
+                                            turn, chain.nextStream(wrap(turn, request, chain.getStreamAdvisors())))))
+                                    .map(response -> unwrap(turn, response))
+                                    .doOnNext(response -> noteAnswer(turn, response))
+                                    .onErrorMap(ToolWrappingAdvisor::ownCause),
+                            run -> ModelStep.blocking(() -> complete(turn)),
+                            (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
+                            run -> ModelStep.blocking(
+                                    () -> run.fail(new CancellationException("the stream was canceled"))))
+                    // Reactor wraps an exception of the completion.
+                    .onErrorMap(failure ->
+                            failure.getCause() instanceof RunNotRestorableException skipped ? skipped : failure);
         });
     }
 

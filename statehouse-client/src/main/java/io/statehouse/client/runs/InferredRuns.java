@@ -42,7 +42,7 @@ final class InferredRuns {
             if (error != null) {
                 ownership.releaseQuietly(error);
             } else if (isLast || !ownership.pauses.isEmpty()) {
-                ownership.release(null);
+                ownership.complete();
             }
         }
     }

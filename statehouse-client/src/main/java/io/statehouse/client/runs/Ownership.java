@@ -70,6 +70,9 @@ final class Ownership {
     private volatile boolean isServed;
     private volatile boolean wasQueued;
 
+    /** Whether an earlier attempt has left a declared call without receiving its result. */
+    private volatile boolean hadUndeliveredCalls;
+
     Ownership(Settings settings, Journal journal, RunOptions options) {
         this.settings = settings;
         this.journal = journal;
@@ -378,6 +381,9 @@ final class Ownership {
                     || !Trees.text(run, "id").equals(info.id())) {
                 info = RunInfo.of(run);
                 stored = RunSettings.of(run);
+                // The run of a call outside runs consists of that call, so it cannot skip it.
+                hadUndeliveredCalls = Trees.has(run, "undelivered_calls")
+                        && !journal.sessionId.startsWith(FunctionCall.SESSION_PREFIX);
             }
             own();
             if (isReleased) {
@@ -551,6 +557,45 @@ final class Ownership {
         if (isReleased) {
             throw isHandedBack ? handBack() : new RunLostException(info.id(), journal.sessionId, null);
         }
+    }
+
+    /**
+     * Ends this attempt after its answer.
+     *
+     * @throws RunNotRestorableException if it has skipped a call that an earlier attempt had begun; the run has then failed
+     */
+    void complete() {
+        if (hadUndeliveredCalls && !isReleased && !isHandedBack && pauses.isEmpty()) {
+            try {
+                requireResults(fetchRun());
+            } catch (RuntimeException failure) {
+                releaseQuietly(failure);
+                throw failure;
+            }
+        }
+        release(null);
+    }
+
+    /** Returns the run as the server has it, including this attempt's outcomes if their calls are in question. */
+    JsonObject fetchRun() {
+        if (hadUndeliveredCalls) {
+            synchronized (journal) {
+                journal.flush();
+            }
+        }
+        return settings.calls().query("runs.get", Trees.object("session_id", journal.sessionId, "id", info.id()));
+    }
+
+    /** Throws if a run from {@link #fetchRun} lacks the result of a call that an earlier attempt had begun. */
+    void requireResults(JsonObject run) {
+        List<String> undelivered = Trees.texts(run, "undelivered_calls");
+        if (!undelivered.isEmpty()) {
+            throw new RunNotRestorableException("run " + info.id() + " of session " + journal.sessionId
+                    + " ended without the result of its call " + undelivered.get(0)
+                    + ", which may have taken effect; check the call's outcome, reconcile it if it is unknown,"
+                    + " and cancel the run");
+        }
+        hadUndeliveredCalls = false;
     }
 
     /** Ends this attempt, as paused if a pause is open. Later calls have no effect. */

@@ -326,11 +326,12 @@ public final class Run {
     /**
      * Ends the request after it has returned its answer. The run stays paused if a pause was caught and is still open.
      *
-     * @throws StatehouseException if the recorder is strict and the run's end cannot be stored
+     * @throws RunNotRestorableException if the run has skipped a {@link DeclaredCall} that an earlier attempt had begun
+     * @throws StatehouseException if that cannot be checked, or if the recorder is strict and the run's end cannot be stored
      */
     public void complete() {
         if (ownership != null && lane.parent() == null && !ownership.isServed()) {
-            ownership.release(null);
+            ownership.complete();
         }
     }
 

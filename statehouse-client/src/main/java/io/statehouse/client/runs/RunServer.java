@@ -161,7 +161,7 @@ public final class RunServer implements AutoCloseable {
                     throw ownership.handBack();
                 }
                 handler.accept(run);
-                ownership.release(null);
+                ownership.complete();
             }
         } catch (Throwable failure) {
             end(ownership, failure);

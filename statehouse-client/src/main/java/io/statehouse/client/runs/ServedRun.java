@@ -90,13 +90,13 @@ public final class ServedRun {
      * Checks that the result is still this worker's to deliver.
      *
      * @throws RunLostException if the run was cancelled, handed back or taken over during its last step
-     * @throws RunNotRestorableException if the attempt has not reached a call that was approved
+     * @throws RunNotRestorableException if the attempt has not reached a call that was approved, or a
+     *     {@link DeclaredCall} that an earlier attempt had begun
      */
     public void requireOwned() {
         ownership.requireOpen();
         RunInfo own = info();
-        JsonObject stored =
-                run.settings.calls().query("runs.get", Trees.object("session_id", own.sessionId(), "id", own.id()));
+        JsonObject stored = ownership.fetchRun();
         RunInfo now = RunInfo.of(stored);
         if (now.status() == RunInfo.Status.CANCELLED) {
             throw RunCancelledException.of(stored);
@@ -104,6 +104,7 @@ public final class ServedRun {
         if (now.attempt() != own.attempt() || now.status() == RunInfo.Status.SUPERSEDED) {
             throw new RunLostException(own.id(), own.sessionId(), null);
         }
+        ownership.requireResults(stored);
         List<String> unused = Trees.texts(stored, "unused_approvals");
         if (!unused.isEmpty()) {
             throw new RunNotRestorableException("run " + own.id() + " ended without the call that was approved in "

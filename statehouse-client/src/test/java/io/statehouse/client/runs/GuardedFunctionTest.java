@@ -104,6 +104,28 @@ class GuardedFunctionTest {
     }
 
     @Test
+    void inferredRunThatSkipsItsDeclaredCallFails() throws Exception {
+        var declared = new DeclaredCall("wire", KEYED, Json.of(A), Set.of(), Map.of(), false);
+        Callable<String> tool = () -> payments.isEmpty()
+                ? recorder.call(declared, arguments -> Json.of(timeOut(A))).text()
+                : "nothing to pay";
+        assertPaused(RunPausedException.Kind.OUTCOME_UNKNOWN, () -> call(plan(recorder.run("s"), "pay"), "pay", tool));
+        client.agentLayer().tools("ada").reconcile("wire/A", Json.of("paid A"));
+
+        Run resumed = plan(recorder.resume("s"), "pay");
+        var _ = call(resumed, "pay", tool);
+        Json result = Json.of(Map.of("role", "tool", "parts", List.of()));
+        ModelCall last = resumed.modelCall(new ModelRequest("m", null, List.of(result), List.of(), Json.EMPTY_OBJECT));
+        assertThat(last.begin()).isNull();
+        Json answer = Json.of(Map.of("role", "assistant", "parts", List.of()));
+
+        assertThatThrownBy(() -> last.finish(new ModelReply(answer, answer, "m", new Usage(1, 1, 0, 0))))
+                .isInstanceOf(RunNotRestorableException.class)
+                .hasMessageContaining("wire/A");
+        assertThat(recorder.runs("s")).extracting(RunInfo::status).containsExactly(RunInfo.Status.FAILED);
+    }
+
+    @Test
     void equalCallsOutsideRunsShareOneApprovalAndOneEffect() {
         var pay = pay(APPROVED).labels(payment -> Map.of("user", "ada"));
         var first = catchThrowableOfType(RunPausedException.class, () -> pay.apply(A));
@@ -525,7 +547,10 @@ class GuardedFunctionTest {
     }
 
     private static Run plan(Recorder agent, String session, String tool) {
-        Run run = agent.open(session, RunOptions.DEFAULT);
+        return plan(agent.open(session, RunOptions.DEFAULT), tool);
+    }
+
+    private static Run plan(Run run, String tool) {
         ModelCall call = run.modelCall(REQUEST);
         if (call.begin() == null) {
             var part = Map.of("type", "tool_call", "id", "c", "name", tool, "arguments", A);

@@ -2,18 +2,25 @@ package io.statehouse.springai.runs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.statehouse.client.Json;
 import io.statehouse.client.StatehouseClient;
 import io.statehouse.client.StatehouseException;
+import io.statehouse.client.runs.DeclaredCall;
 import io.statehouse.client.runs.Guard;
 import io.statehouse.client.runs.GuardedFunction;
 import io.statehouse.client.runs.Recorder;
 import io.statehouse.client.runs.Recording;
+import io.statehouse.client.runs.RunInfo;
+import io.statehouse.client.runs.RunNotRestorableException;
 import io.statehouse.client.runs.RunPausedException;
 import io.statehouse.junit.StatehouseTest;
 import io.statehouse.springai.StatehouseRuns;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
@@ -35,6 +42,7 @@ import org.springframework.ai.chat.prompt.ChatOptions;
 import org.springframework.ai.chat.prompt.Prompt;
 import org.springframework.ai.tool.ToolCallback;
 import org.springframework.ai.tool.function.FunctionToolCallback;
+import org.springframework.util.function.ThrowingFunction;
 import reactor.core.publisher.Flux;
 
 /** Guarded functions as tools, truncated responses, and the input that a run ID is bound to. */
@@ -158,6 +166,78 @@ class GuardedFunctionsTest {
         assertThat(say(chat, "refund A", named, false)).isEqualTo("answer: refunded A");
         assertThat(say(chat, agent.lastInput("s"), named, false)).isEqualTo("answer: refunded A");
         assertThat(payments).containsExactly("A");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resumedRunThatSkipsItsDeclaredCallFails(boolean isStreamed) {
+        ChatClient chat = pausedAfterItsEffect(unlessPaid(declared()));
+
+        assertThatThrownBy(() -> say(chat, "refund A", StatehouseRuns.resume("s"), isStreamed))
+                .isInstanceOf(RunNotRestorableException.class)
+                .hasMessageContainingAll("refund/A", "cancel the run");
+        RunInfo run = recorder.runs("s").get(0);
+        assertThat(run.status()).isEqualTo(RunInfo.Status.FAILED);
+
+        recorder.cancel("s", run.id(), "it was refunded");
+        assertThat(say(chat, "refund A", SESSION, isStreamed)).isEqualTo("answer: nothing to refund");
+        assertThat(payments).containsExactly("A");
+    }
+
+    @Test
+    void servedRunThatSkipsItsDeclaredCallDeliversNoAnswer() {
+        List<ChatResponse> answers = new CopyOnWriteArrayList<>();
+        try (var worker = StatehouseRuns.serve(pausedAfterItsEffect(unlessPaid(declared())), recorder)) {
+            worker.onResult((run, answer) -> answers.add(answer)).start();
+
+            RunInfo run = await().atMost(Duration.ofMinutes(1))
+                    .until(
+                            () -> recorder.runs("s").get(0),
+                            one -> one.status() == RunInfo.Status.FAILED || one.status() == RunInfo.Status.COMPLETED);
+
+            assertThat(run.error()).contains("RunNotRestorableException", "refund/A");
+        }
+        assertThat(answers).isEmpty();
+    }
+
+    @Test
+    void resumedRunThatReachesItsDeclaredCallCompletes() {
+        ChatClient chat = pausedAfterItsEffect(declared());
+
+        assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), false)).isEqualTo("answer: refunded A");
+        assertThat(payments).containsExactly("A");
+    }
+
+    @Test
+    void resumedRunMaySkipAGuardedFunction() {
+        ChatClient chat =
+                pausedAfterItsEffect(unlessPaid(recorder.guard("refund", KEYED, String.class, this::timeOut)));
+
+        assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), false)).isEqualTo("answer: nothing to refund");
+    }
+
+    /** Returns a client whose run has paused with an unknown outcome, which a person has then found to be a success. */
+    private ChatClient pausedAfterItsEffect(Function<Refund, String> tool) {
+        ChatClient chat = chat(model, recorder, tool);
+        assertThatThrownBy(() -> say(chat, "refund A", SESSION, false)).isInstanceOf(RunPausedException.class);
+        client.agentLayer().tools("ada").reconcile("refund/A", Json.of("refunded A"));
+        return chat;
+    }
+
+    private Function<Refund, String> unlessPaid(Function<Refund, String> function) {
+        return refund -> payments.isEmpty() ? function.apply(refund) : "nothing to refund";
+    }
+
+    /** Makes the call that the starter makes for a {@code @Guarded} method. */
+    private ThrowingFunction<Refund, String> declared() {
+        return refund -> String.valueOf(recorder.call(
+                        new DeclaredCall("refund", KEYED, Json.of(refund), Set.of(), Map.of(), true),
+                        approved -> Json.of(timeOut(refund)))
+                .toJava());
+    }
+
+    private String timeOut(Refund refund) {
+        throw new IllegalStateException("no response after it was " + send(refund));
     }
 
     private GuardedFunction<Refund, String> refund(Guard guard) {
