@@ -44,7 +44,11 @@ public @interface Guarded {
     /** {@return labels as {@code name=expression}, such as {@code user=#customer}} */
     String[] labels() default {};
 
-    /** {@return the parameters that are handles} They are passed on, but neither shown nor compared. */
+    /**
+     * {@return the parameters that are handles} They are passed on, but neither shown nor compared. A framework's context,
+     * such as a {@code ToolContext}, must be listed here unless the key reads every value of it that decides the effect, as in
+     * {@code #context.context['tenant'] + '/' + #order}.
+     */
     String[] ignore() default {};
 
     /** {@return the parameters with free text, which is shown and stored, but not compared} */

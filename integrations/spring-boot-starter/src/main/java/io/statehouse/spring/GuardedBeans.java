@@ -235,7 +235,8 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
         if (method.annotation.executeApproved() && !method.isServed) {
             LOG.warn("Approved calls of " + method
                     + " run only when they are repeated, because its bean is not a singleton or it"
-                    + " takes a context; declare that parameter @Nullable, or set executeApproved = false");
+                    + " needs a handle or a context; set executeApproved = false, or declare that parameter @Nullable"
+                    + " if neither the effect nor an expression depends on it");
         }
     }
 }

@@ -91,11 +91,12 @@ final class GuardedMethod {
         boolean isSingleton = beans.containsBean(beanName) && beans.isSingleton(beanName);
         this.isServed = annotation.executeApproved()
                 && isSingleton
-                && signature.slots.stream().allMatch(slot -> !slot.isHandle() || slot.isOptional());
+                && signature.slots.stream().allMatch(slot -> !slot.isHandle() || (slot.isOptional() && !isRead(slot)));
         Assert.isTrue(
                 isSingleton || receiver != null,
                 "its bean is not a singleton, so its objects would share their results and approvals; set receiver");
         requireKnownNames();
+        requireBoundContexts();
         var _ = limited(Guard.perCall());
     }
 
@@ -184,6 +185,11 @@ final class GuardedMethod {
         return guard;
     }
 
+    private boolean isRead(Signature.Slot slot) {
+        return Stream.concat(Stream.of(key, approval), labels.values().stream())
+                .anyMatch(expression -> expression != null && expression.parameters.contains(slot.name()));
+    }
+
     private void requireKnownNames() {
         Stream.concat(notes.stream(), Stream.of(annotation.ignore()))
                 .forEach(one -> Assert.isTrue(
@@ -200,6 +206,17 @@ final class GuardedMethod {
                         || (receiver.parameters.isEmpty()
                                 && signature.slot(Signature.RECEIVER).isEmpty()),
                 "receiver must read only the bean, and no parameter may be named self");
+    }
+
+    /** A label is no substitute for the key: it separates approvals, but not results. */
+    private void requireBoundContexts() {
+        for (String context : signature.undeclaredContexts) {
+            Assert.isTrue(
+                    key.parameters.contains(context),
+                    "no approval binds its parameter " + context + ", so a caller with another context would use this"
+                            + " one's approval and result; if the method takes a tenant or an account from it, read that"
+                            + " in the key, and otherwise set ignore = \"" + context + "\"");
+        }
     }
 
     private static Duration duration(String text) {

@@ -84,6 +84,10 @@ final class Signature {
     }
 
     final List<Slot> slots = new ArrayList<>();
+
+    /** The parameters that are handles only because of their type, and so may carry data that decides the effect. */
+    final List<String> undeclaredContexts = new ArrayList<>();
+
     private final String function;
     private final Type resultType;
     private final Supplier<JsonMapping> mapping;
@@ -96,9 +100,12 @@ final class Signature {
         List<String> names = names(method);
         for (int index = 0; index < names.size(); index++) {
             Parameter parameter = method.getParameters()[index];
-            boolean isHandle = ignored.contains(names.get(index))
-                    || CONTEXTS.matcher(parameter.getType().getName()).matches()
-                    || hasAnnotation(parameter, "McpProgressToken");
+            boolean isIgnored = ignored.contains(names.get(index));
+            boolean isContext = CONTEXTS.matcher(parameter.getType().getName()).matches();
+            boolean isHandle = isIgnored || isContext || hasAnnotation(parameter, "McpProgressToken");
+            if (isContext && !isIgnored) {
+                undeclaredContexts.add(names.get(index));
+            }
             boolean isOptional =
                     hasAnnotation(parameter, "Nullable") || hasAnnotation(parameter.getAnnotatedType(), "Nullable");
             Assert.isTrue(

@@ -8,6 +8,7 @@ import dev.langchain4j.agent.tool.ToolExecutionRequest;
 import dev.langchain4j.data.message.AiMessage;
 import dev.langchain4j.data.message.ToolExecutionResultMessage;
 import dev.langchain4j.data.message.UserMessage;
+import dev.langchain4j.invocation.InvocationParameters;
 import dev.langchain4j.model.chat.ChatModel;
 import dev.langchain4j.model.chat.request.ChatRequest;
 import dev.langchain4j.model.chat.response.ChatResponse;
@@ -30,6 +31,12 @@ class GuardedLangChain4jToolTest {
         }
     }
 
+    static class UnboundParameters {
+        @Tool("Refunds an order")
+        @Guarded(key = "#order")
+        public void refund(String order, InvocationParameters parameters) {}
+    }
+
     interface Desk {
         String answer(String arguments);
     }
@@ -48,6 +55,12 @@ class GuardedLangChain4jToolTest {
                             .build());
             return ChatResponse.builder().aiMessage(reply).build();
         }
+    }
+
+    @Test
+    void parametersThatAreNeitherInTheKeyNorIgnoredStopTheApplication() {
+        Applications.with(UnboundParameters.class)
+                .run(context -> assertThat(context).getFailure().hasStackTraceContaining("ignore = \"parameters\""));
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.statehouse.spring;
 
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.modelcontextprotocol.client.McpClient;
@@ -15,13 +16,19 @@ import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.ai.chat.model.ToolContext;
 import org.springframework.ai.mcp.annotation.McpTool;
 import org.springframework.ai.mcp.annotation.context.McpSyncRequestContext;
+import org.springframework.ai.support.ToolCallbacks;
+import org.springframework.ai.tool.ToolCallback;
 import org.springframework.ai.tool.ToolCallbackProvider;
 import org.springframework.ai.tool.annotation.Tool;
 import org.springframework.ai.tool.method.MethodToolCallbackProvider;
@@ -86,7 +93,7 @@ class GuardedMcpToolTest {
 
     static class Payments {
         @McpTool(description = "Pays an invoice")
-        @Guarded(key = "#invoice", approval = "#amount > 500")
+        @Guarded(key = "#invoice", approval = "#amount > 500", ignore = "request")
         public String pay(@Nullable McpSyncRequestContext request, String invoice, int amount) {
             PAID.add(invoice + " " + RunInfo.current().orElseThrow().labels().get("user"));
             return "paid";
@@ -199,6 +206,59 @@ class GuardedMcpToolTest {
     void toolThatSpringAiCouldNotCallStopsTheApplication() {
         Applications.with(HiddenRefunds.class)
                 .run(other -> assertThat(other).getFailure().hasStackTraceContaining("make the class public"));
+    }
+
+    public static class UnboundContext {
+        @Tool(description = "Refunds an order")
+        @Guarded(key = "#order", approval = "true")
+        public void refund(String order, ToolContext context) {}
+    }
+
+    public static class LabeledContext {
+        @Tool(description = "Refunds an order")
+        @Guarded(key = "#order", labels = "tenant=#context.context['tenant']")
+        public void refund(String order, ToolContext context) {}
+    }
+
+    public static class UnboundRequest {
+        @McpTool(description = "Refunds an order")
+        @Guarded(key = "#order", approval = "true")
+        public void refund(String order, @Nullable McpSyncRequestContext context) {}
+    }
+
+    @ParameterizedTest
+    @ValueSource(classes = {UnboundContext.class, LabeledContext.class, UnboundRequest.class})
+    void contextThatIsNeitherInTheKeyNorIgnoredStopsTheApplication(Class<?> tool) {
+        Applications.with(tool)
+                .run(other -> assertThat(other)
+                        .getFailure()
+                        .hasStackTraceContaining("read that in the key")
+                        .hasStackTraceContaining("ignore = \"context\""));
+    }
+
+    public static class TenantRefunds {
+        @Tool(description = "Refunds an order")
+        @Guarded(key = "#context.context['tenant'] + '/' + #order", approval = "true")
+        public String refund(String order, @Nullable ToolContext context) {
+            PAID.add(order + " " + requireNonNull(context).getContext().get("tenant"));
+            return PAID.getLast();
+        }
+    }
+
+    @Test
+    void tenantInTheKeyHasOwnApprovalAndResult() {
+        Applications.with(TenantRefunds.class).run(other -> {
+            ToolCallback tool = ToolCallbacks.from(other.getBean(TenantRefunds.class))[0];
+            UnaryOperator<String> refund =
+                    tenant -> tool.call("{\"order\": \"A\"}", new ToolContext(Map.of("tenant", tenant)));
+            assertThatThrownBy(() -> refund.apply("north")).hasMessageContaining("runs only at a later call");
+            Applications.approveAll(other);
+
+            assertThatThrownBy(() -> refund.apply("south")).hasMessageContaining("awaits approval");
+            assertThat(refund.apply("north")).contains("A north");
+            assertThatThrownBy(() -> refund.apply("south")).hasMessageContaining("awaits approval");
+        });
+        assertThat(PAID).containsExactly("A north");
     }
 
     private CallToolResult call(String user, String tool, Map<String, Object> arguments) {
