@@ -62,7 +62,7 @@ def rebuilt(annotation: Any, stored: Any, is_exact: bool = False) -> Any:
     if kind in (*_MAPPINGS, FROZEN_DICT):
         key, value = members or (Any, Any)
         mapping = {_key(key, name, build): build(value, one) for name, one in _checked(stored, dict).items()}
-        return mapping if kind in _MAPPINGS else kind(mapping)
+        return mapping if kind in _MAPPINGS else FROZEN_DICT(mapping)
     if kind in (*SEQUENCES, set, frozenset, AbstractSet) or issubclass(kind, tuple):
         return _collection(kind, members, _checked(stored, list), build)
     return _scalar(kind, stored, is_exact)
