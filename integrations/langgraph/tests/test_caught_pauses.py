@@ -88,14 +88,14 @@ def runnable_fallback(shop):
     return shop.with_fallback(work).compile(InMemorySaver())
 
 
-def error_handler(shop):
+def error_handler(shop, as_node=lambda work: work):
     def work(state):
         try:
             return shop.paying(state)
         except Exception as error:
             raise ValueError("declined") from error
 
-    return shop.with_fallback(work, error_handler=shop.falling_back).compile(InMemorySaver())
+    return shop.with_fallback(as_node(work), error_handler=shop.falling_back).compile(InMemorySaver())
 
 
 def subgraph_node(shop):
@@ -129,6 +129,23 @@ def test_a_caught_pause_interrupts_its_node_which_pays_after_the_approval(shop, 
     state = asyncio.run(graph.ainvoke(*given)) if is_async else graph.invoke(*given)
     assert (shop.effects, state.get("result")) == ([], None)
     assert is_pause(state["__interrupt__"][0])
+    approve(shop.house.client)
+    assert (asyncio.run(served(shop.house))["result"], shop.effects) == ("pay", ["pay"])
+
+
+@pytest.mark.parametrize("method", ["invoke", "ainvoke", "astream_events"])
+def test_a_runnable_that_turns_a_pause_into_another_error_is_interrupted(shop, method):
+    graph, given = shop.house.attach(error_handler(shop, RunnableLambda)), ({"order": "A"}, thread("s"))
+
+    async def events():
+        return [one async for one in graph.astream_events(*given)]
+
+    if method == "invoke":
+        graph.invoke(*given)
+    else:
+        asyncio.run(graph.ainvoke(*given) if method == "ainvoke" else events())
+    state = graph.get_state(thread("s"))
+    assert (shop.effects, state.next, [is_pause(one) for one in state.interrupts]) == ([], ("work",), [True])
     approve(shop.house.client)
     assert (asyncio.run(served(shop.house))["result"], shop.effects) == ("pay", ["pay"])
 

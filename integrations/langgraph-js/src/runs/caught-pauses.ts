@@ -14,9 +14,21 @@ type Invoke = (this: object, input: unknown, config?: RunnableConfig) => Promise
  * precedes that write. Outside the runs of a house, it behaves as before.
  */
 export function rethrowCaughtPauses(graph: Graph): void {
-  const [writer] = Object.values<{ writers: object[] }>(graph.nodes).flatMap(({ writers }) => writers);
-  const owner = prototypes(writer ?? null).findLast((one) => Object.hasOwn(one, "invoke"));
-  patch(owner ?? {}, "invoke", rethrowing);
+  const tasks = Object.values<{ getNode(): unknown }>(graph.nodes).map((node) => Object(node.getNode()));
+  const task = tasks.find(({ last }) => last !== undefined);
+  const callable = ownerOfInvoke(task?.last);
+  patch(callable, "invoke", rethrowing);
+  // The error of a node that is a runnable passes only the sequence of its task, which ends in a writer.
+  patch<Invoke>(ownerOfInvoke(task), "invoke", (original) => {
+    const checked = rethrowing(original);
+    return function (input, config) {
+      return (Object(this).last instanceof callable.constructor ? checked : original).call(this, input, config);
+    };
+  });
+}
+
+function ownerOfInvoke(runnable: object | undefined): object {
+  return prototypes(runnable ?? null).findLast((one) => Object.hasOwn(one, "invoke")) ?? {};
 }
 
 function rethrowing(original: Invoke): Invoke {

@@ -42,6 +42,10 @@ const CATCHERS = {
     const node = async (state) => ({ result: await pay(state).catch(() => Promise.reject(new Error("declined"))) });
     return withFallback(node, credit, { errorHandler: fallingBack(credit) }).compile(saved());
   },
+  "a runnable that throws to its error handler": (pay, credit) => {
+    const node = async (state) => ({ result: await pay(state).catch(() => Promise.reject(new Error("declined"))) });
+    return withFallback(RunnableLambda.from(node), credit, { errorHandler: fallingBack(credit) }).compile(saved());
+  },
   "a subgraph's node": (pay, credit) => single(withFallback(catching(pay), credit).compile()).compile(saved()),
   ...Object.fromEntries(
     [undefined, true].map((checkpointer) => [

@@ -6,7 +6,7 @@ PRIVATE_NAMES = {
     ("langgraph", ">=1.2,<2"): {
         "langgraph._internal._config": ["ensure_config", "merge_configs"],
         "langgraph._internal._constants": ["CONFIG_KEY_CHECKPOINTER", "CONFIG_KEY_DURABILITY", "TASKS"],
-        "langgraph._internal._runnable": ["RunnableCallable"],
+        "langgraph._internal._runnable": ["RunnableCallable", "RunnableSeq"],
     },
     ("langgraph-prebuilt", ">=1.1.1,<2"): {
         "langgraph.prebuilt": [

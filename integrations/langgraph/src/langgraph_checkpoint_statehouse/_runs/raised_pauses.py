@@ -5,8 +5,8 @@ Otherwise LangGraph would store the task's result and go on, and no later attemp
 
 import math
 import time
-from collections.abc import Iterator
-from contextlib import contextmanager
+from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterator
+from contextlib import aclosing, contextmanager
 from dataclasses import dataclass
 from functools import wraps
 from typing import Any
@@ -14,7 +14,7 @@ from weakref import ref
 
 from langchain_core.runnables import RunnableConfig
 from langchain_core.runnables.config import var_child_runnable_config
-from langgraph._internal._runnable import RunnableCallable
+from langgraph._internal._runnable import RunnableCallable, RunnableSeq
 from langgraph.errors import GraphInterrupt
 from langgraph.runtime import get_runtime
 from langgraph.types import Interrupt
@@ -72,24 +72,47 @@ def repeat_earlier_pause() -> None:
 
 
 def install() -> None:
-    """Wraps the class through which LangGraph calls the function of a node or a task, and then writes its result.
+    """Wraps the classes through which LangGraph runs a task, calls its function, and then writes its result.
 
     No callback precedes that write. Call it once.
     """
-    original, async_original = RunnableCallable.invoke, RunnableCallable.ainvoke
+    for kind in (RunnableSeq, RunnableCallable):
+        for name, wrap in (("invoke", _wrap_invoke), ("ainvoke", _wrap_ainvoke)):
+            setattr(kind, name, wrap(getattr(kind, name)))
+    setattr(RunnableSeq, "astream", _wrap_astream(RunnableSeq.astream))  # noqa: B010
 
+
+def _wrap_invoke(original: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(original)
-    def invoke(self: RunnableCallable, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
+    def invoke(self: Any, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
         with _repeating(config):
             return original(self, input, config, **options)
 
-    @wraps(async_original)
-    async def ainvoke(self: RunnableCallable, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
-        with _repeating(config):
-            return await async_original(self, input, config, **options)
+    return invoke
 
-    for name, method in (("invoke", invoke), ("ainvoke", ainvoke)):
-        setattr(RunnableCallable, name, method)
+
+def _wrap_ainvoke(original: Callable[..., Any]) -> Callable[..., Any]:
+    @wraps(original)
+    async def ainvoke(self: Any, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
+        with _repeating(config):
+            return await original(self, input, config, **options)
+
+    return ainvoke
+
+
+def _wrap_astream(original: Callable[..., Any]) -> Callable[..., Any]:
+    async def repeating(chunks: AsyncGenerator[Any], config: RunnableConfig | None) -> AsyncIterator[Any]:
+        with _repeating(config):
+            async with aclosing(chunks):
+                async for chunk in chunks:
+                    yield chunk
+
+    @wraps(original)
+    def astream(self: Any, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
+        chunks = original(self, input, config, **options)
+        return repeating(chunks, config) if _raised_in(config) else chunks
+
+    return astream
 
 
 @contextmanager
