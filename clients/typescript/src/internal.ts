@@ -44,7 +44,7 @@ export { deferReplies, earlierReply, hasRecordedReplies, recordedReplies, settle
 export { cannotRestore, namedSettings, optionsOf } from "./runs/core/request-settings.js";
 export { beforeRerun } from "./runs/core/rerun-hooks.js";
 export type { Ending } from "./runs/core/run.js";
-export { currentRun, isInsideRun, RunScope, resuming, type ScopeOptions } from "./runs/core/scope.js";
+export { currentRun, entryPause, isInsideRun, RunScope, resuming, type ScopeOptions } from "./runs/core/scope.js";
 export { ToolCall } from "./runs/core/tool-call.js";
 export type { ToolOutcome, ToolRequest } from "./runs/core/tool-request.js";
 export { providerUsage, withProviderUsage } from "./runs/costs/provider-usage.js";

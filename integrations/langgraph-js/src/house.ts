@@ -5,7 +5,7 @@ import type { StructuredTool } from "@langchain/core/tools";
 import { House as BaseHouse, ErrorResult, type GuardOptions, type HouseOptions } from "statehouse-client/house";
 import { beforeRerun, locateNodeWith, locateSessionWith, locateTaskWith } from "statehouse-client/internal";
 import { type Attachable, Attacher, graphOf } from "./runs/attach.js";
-import { rethrowCaughtPauses } from "./runs/caught-pauses.js";
+import { rethrowCaughtPauses, rethrowEntryPauses } from "./runs/caught-pauses.js";
 import { requireFramework } from "./runs/framework.js";
 import { threadId } from "./runs/invocations.js";
 import { nodePath, taskId } from "./runs/node-path.js";
@@ -64,6 +64,7 @@ export class House extends BaseHouse {
   /** @internal */
   protected override aroundEntry(task: () => unknown): unknown {
     followFramework();
+    rethrowEntryPauses();
     return this.recorder.hasBudget ? requiringCharges(task) : task();
   }
 }

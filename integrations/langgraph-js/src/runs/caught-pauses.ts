@@ -2,8 +2,9 @@
 
 import type { RunnableConfig } from "@langchain/core/runnables";
 import { isGraphInterrupt } from "@langchain/langgraph";
+import { Channel } from "@langchain/langgraph/pregel";
 import { StatehouseError } from "statehouse-client";
-import { patch } from "statehouse-client/internal";
+import { entryPause, patch, RunPaused } from "statehouse-client/internal";
 import type { Graph } from "./graphs.js";
 import { currentInvocation, prototypes } from "./invocations.js";
 
@@ -27,6 +28,11 @@ export function rethrowCaughtPauses(graph: Graph): void {
   });
 }
 
+/** Wraps that class for the graphs that an entry function invokes without `attach`. */
+export function rethrowEntryPauses(): void {
+  patch(ownerOfInvoke(Channel.writeTo([])), "invoke", rethrowing);
+}
+
 function ownerOfInvoke(runnable: object | undefined): object {
   return prototypes(runnable ?? null).findLast((one) => Object.hasOwn(one, "invoke")) ?? {};
 }
@@ -35,7 +41,8 @@ function rethrowing(original: Invoke): Invoke {
   return function (input, config) {
     const [raised, task] = [currentInvocation.getStore()?.root.raised, String(config?.configurable?.checkpoint_ns ?? "")];
     if (raised === undefined) {
-      return original.call(this, input, config);
+      const pause = entryPause();
+      return pause ? Promise.reject(new RunPaused(pause)) : original.call(this, input, config);
     }
     const caught = raised.within(task);
     if (caught !== undefined) {

@@ -114,7 +114,7 @@ export class Invocation {
   /** The attempt number of each node or task inside which the graph runs. */
   readonly tasks: ModelRequest["tasks"];
   /** Set if a node that catches a pause is interrupted all the same. */
-  readonly raised: RaisedPauses | undefined = new RaisedPauses(() => this.scope.pauses);
+  readonly raised: RaisedPauses | undefined = new RaisedPauses(() => this.scope.enclosingPauses);
   private readonly scope: RunScope;
   private readonly session: string | undefined;
   private readonly config: RunnableConfig;

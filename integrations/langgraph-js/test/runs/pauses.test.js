@@ -75,6 +75,20 @@ for (const [name, build] of Object.entries(CATCHERS)) {
   });
 }
 
+for (const isAttached of [false, true]) {
+  test(`no node follows a caught pause in the graph of an entry function (attached: ${isAttached})`, async (t) => {
+    const { db, house, effects, pay } = await setUp(t);
+    const builder = single(catching(pay)).addNode("mail", ({ result }) => void effects.push(`mail ${result}`));
+    const graph = builder.addEdge("work", "mail").compile(saved());
+    const invoked = isAttached ? house.attach(graph) : graph;
+    const settle = house.entry("settle", async () => (await invoked.invoke({ order: "A" }, thread)).result);
+    await assert.rejects(settle.withOptions({ sessionId: "s" })(), isPause);
+    assert.deepEqual(effects, []);
+    await decide(db);
+    assert.deepEqual([await serveOne(house), effects], ["pay", ["pay", "mail pay"]]);
+  });
+}
+
 test("the sibling of a node that has caught a pause finishes, and does not run again", async (t) => {
   const { db, house, effects, pay, credit } = await setUp(t);
   let isCaught = false;

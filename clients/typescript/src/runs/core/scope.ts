@@ -86,6 +86,11 @@ export class RunScope {
     return this.owned.flatMap((run) => run.pauses.all);
   }
 
+  /** The open pauses of its own runs, and of those that it is part of. */
+  get enclosingPauses(): Pause[] {
+    return this.runs().flatMap((run) => run.pauses.all);
+  }
+
   /** Whether the outermost agent has given a final response, and no step has followed. */
   get isAnswered(): boolean {
     return this.owned.length > 0 && this.owned.every((run) => run.hasAnswered && !run.isBusy);
@@ -310,6 +315,12 @@ export function findRun(settings: Settings, session: string, given: ScopeOptions
 /** For bindings: returns whether the calling code is part of a recorded run. */
 export function isInsideRun(): boolean {
   return enclosingRuns().length > 0;
+}
+
+/** For bindings: returns the pause that has ended a house's entry function around the calling code. A tool may finish. */
+export function entryPause(): Pause | undefined {
+  const runs = enclosingTools().length === 0 ? enclosingRuns() : [];
+  return runs.find(({ isFunction, settings }) => isFunction && !settings.isLenient)?.pauses.all[0];
 }
 
 /** Returns the run of the calling code. Throws if it is called outside a recorded run, or before its first step. */
