@@ -44,13 +44,17 @@ function rethrowing(original: Invoke): Invoke {
       const pause = entryPause();
       return pause ? Promise.reject(new RunPaused(pause)) : original.call(this, input, config);
     }
-    const caught = raised.within(task);
-    if (caught !== undefined) {
-      return Promise.reject(caught);
-    }
-    // An error that stands for the pause would reach the node's retry policy and its error handler.
-    return original.call(this, input, config).catch((error: unknown) => {
-      throw isGraphInterrupt(error) || error instanceof StatehouseError ? error : (raised.within(task) ?? error);
-    });
+    const invoke = (): Promise<unknown> => {
+      const caught = raised.within(task);
+      if (caught !== undefined) {
+        return Promise.reject(caught);
+      }
+      // An error that stands for the pause would reach the node's retry policy and its error handler.
+      return original.call(this, input, config).catch((error: unknown) => {
+        throw isGraphInterrupt(error) || error instanceof StatehouseError ? error : (raised.within(task) ?? error);
+      });
+    };
+    const undecided = Object(this.constructor).isWriter?.(this) ? raised.undecided(task) : [];
+    return undecided.length > 0 ? Promise.all(undecided).then(invoke) : invoke();
   };
 }

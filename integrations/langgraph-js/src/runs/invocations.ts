@@ -182,6 +182,7 @@ export class Invocation {
       origin: { context: Reflect.get(config, "context") },
       onHalt: (error) => this.stop.abort(error),
       onPause: pauseGraph,
+      onCall: (decided) => this.root.raised?.noteCall(String(configurable().checkpoint_ns), decided),
       beforeClaim: () => this.starter?.writes.stored(),
       // In the context of the node that begins the run, LangGraph would take a continuation for a subgraph of that node.
       onRun: AsyncResource.bind(() => void this.readAhead()),
@@ -433,16 +434,16 @@ export class Invocation {
     return this.begin({ graph, input, config, session: id, scope, declared, recorders, isAttached });
   }
 
-  /** Throws if the graph has ended although a node has caught a pause, or no longer has the node of an approved call. */
+  /** Throws if the graph has ended although a pause is open, or no longer has the node of an approved call. */
   private async requireTruthfulEnd(): Promise<void> {
     const [pause] = this.scope.pauses;
-    if (this.listener.isInterrupted || !this.graph.checkpointer) {
+    if (this.listener.isInterrupted || !(this.graph.checkpointer || this.raised)) {
       return;
     }
     if (this.attachment && this.starter && pause !== undefined) {
       throw new RunPaused(pause);
     }
-    if (!this.input && ["ready", "failed"].includes(this.starter?.acquired?.previous ?? "")) {
+    if (this.graph.checkpointer && !this.input && ["ready", "failed"].includes(this.starter?.acquired?.previous ?? "")) {
       await this.scope.requireApprovedCalls();
     }
   }

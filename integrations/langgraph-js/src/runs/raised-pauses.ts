@@ -2,7 +2,8 @@
  * The pauses that an invocation has thrown in its tasks.
  *
  * A node that catches one must still be interrupted. Otherwise LangGraph would store its result and go on, and no later
- * attempt could reach the paused call.
+ * attempt could reach the paused call. For the same reason, the result waits until each guarded call that the node has not
+ * awaited has started or ended.
  */
 
 import type { GraphInterrupt } from "@langchain/langgraph";
@@ -11,8 +12,19 @@ import type { Pause } from "statehouse-client/internal";
 /** A task is identified by its checkpoint namespace. */
 export class RaisedPauses {
   private readonly raised: { readonly task: string; readonly pause: Pause; readonly interrupt: GraphInterrupt }[] = [];
+  private readonly calls = new Map<Promise<void>, string>();
 
   constructor(private readonly open: () => readonly Pause[]) {}
+
+  noteCall(task: string, decided: Promise<void>): void {
+    this.calls.set(decided, task);
+    void decided.then(() => this.calls.delete(decided));
+  }
+
+  /** Returns a task's calls that have neither started nor ended. */
+  undecided(task: string): Promise<void>[] {
+    return [...this.calls].filter(([, caller]) => caller === task).map(([decided]) => decided);
+  }
 
   add(task: string, pause: Pause, interrupt: GraphInterrupt): void {
     this.raised.push({ task, pause, interrupt });

@@ -89,6 +89,40 @@ for (const isAttached of [false, true]) {
   });
 }
 
+test("the pause of a call that nobody awaits interrupts its node, which pays after the approval", async (t) => {
+  const { db, house, effects, pay } = await setUp(t);
+  const builder = single((state) => void pay(state)).addNode("mail", () => void effects.push("mail"));
+  const graph = house.attach(builder.addEdge("work", "mail").compile(saved()));
+  assert.deepEqual([isPause((await graph.invoke({ order: "A" }, thread)).__interrupt__?.[0]), effects], [true, []]);
+  await decide(db);
+  await serveOne(house);
+  assert.deepEqual([effects, (await house.runs("s"))[0].status], [["pay", "mail"], "completed"]);
+});
+
+test("a call that the last node does not await is executed, and may outlast the run", async (t) => {
+  const [{ house }, answer, calls] = [await setUp(t), Promise.withResolvers(), []];
+  const wire = house.guard({ name: "wire", key: "order" }, () => answer.promise);
+  await house.attach(single((state) => void calls.push(wire(state))).compile(saved())).invoke({ order: "A" }, thread);
+  answer.resolve("sent");
+  assert.deepEqual([await calls[0], (await house.runs("s"))[0].status], ["sent", "completed"]);
+});
+
+for (const hasSaver of [false, true]) {
+  test(`a graph returns no result if a call has paused after its node ended (checkpointer: ${hasSaver})`, async (t) => {
+    const [{ house }, answer, calls] = [await setUp(t), Promise.withResolvers(), []];
+    const wire = house.guard({ name: "wire", key: "order" }, () =>
+      answer.promise.then(() => Promise.reject(new Error("down"))),
+    );
+    const builder = single((state) => void calls.push(wire(state))).addNode("finish", async () => {
+      answer.resolve();
+      await Promise.allSettled(calls);
+    });
+    const graph = house.attach(builder.addEdge("work", "finish").compile(hasSaver ? saved() : {}));
+    await assert.rejects(graph.invoke({ order: "A" }, thread), /unknown outcome/);
+    assert.equal((await house.runs("s"))[0].status, "paused");
+  });
+}
+
 test("the sibling of a node that has caught a pause finishes, and does not run again", async (t) => {
   const { db, house, effects, pay, credit } = await setUp(t);
   let isCaught = false;

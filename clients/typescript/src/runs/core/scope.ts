@@ -28,6 +28,8 @@ export interface ScopeOptions extends OwnershipOptions {
   readonly onRun?: (() => void) | undefined;
   /** Throws the framework's interrupt for a guarded function that is called outside tools. Default: `RunPaused`. */
   readonly onPause?: ((pause: Pause) => void) | undefined;
+  /** Gets, when a guarded function is called, the promise that resolves once it has started or the call has ended. */
+  readonly onCall?: ((decided: Promise<void>) => void) | undefined;
   /** @internal Resolves once the framework has stored the state that led to a guarded call. */
   readonly beforeClaim?: (() => Promise<void> | undefined) | undefined;
   /** Called before a step throws a hand-back, a cancellation or a hold, for a framework that would catch that error. */

@@ -13,12 +13,12 @@ import { enclosingTools } from "../core/frames.js";
 import { HandOver, joinedStep, noteWrapper } from "../core/hand-over.js";
 import { listRuns } from "../core/listing.js";
 import { NeedsAcquisition, Run } from "../core/run.js";
-import { ambientSession, interrupt, outsideRuns, RunScope, servedRun } from "../core/scope.js";
+import { activeScope, ambientSession, interrupt, outsideRuns, RunScope, servedRun } from "../core/scope.js";
 import type { Settings } from "../core/settings.js";
 import type { ToolRequest } from "../core/tool-request.js";
 import type { CheckedArguments } from "../guards/arguments.js";
 import { APPROVAL_TTL_MS, KEEP_MS } from "../guards/effect.js";
-import { checkGuard, type Guard, GuardError, isNoResult, NotStarted, RunPaused } from "../guards/guard.js";
+import { checkGuard, type Guard, GuardError, isNoResult, isPause, NotStarted, RunPaused } from "../guards/guard.js";
 import { keyOf, oncePerRun } from "../guards/keys.js";
 import { checkFunction, type Resumed } from "./entry-function.js";
 import { Pending, type PendingOptions } from "./pending.js";
@@ -32,6 +32,7 @@ interface Call {
   readonly requireCommitted: () => void;
   /** The labels that the guard adds to those of the caller's run. */
   readonly labels?: Labels | undefined;
+  readonly onStart?: (() => void) | undefined;
 }
 
 const FIRST_RUN = "1";
@@ -92,14 +93,38 @@ export class GuardedFunction {
   wrapper(): (args: unknown, ...rest: unknown[]) => Promise<unknown> {
     const guarded = this;
     function call(this: unknown, args: unknown, ...rest: unknown[]): Promise<unknown> {
-      return guarded.call(this, args, rest);
+      return guarded.announced((onStart) => guarded.call(this, args, rest, onStart));
     }
     noteWrapper(call, guarded);
     return Object.defineProperty(call, "name", { value: guarded.name });
   }
 
-  private async call(receiver: unknown, args: unknown, rest: readonly unknown[]): Promise<unknown> {
-    const call = this.checked(receiver, args, rest);
+  /** Tells the run's binding of a call, so that a node that does not await it is interrupted all the same. */
+  private announced(call: (onStart?: () => void) => Promise<unknown>): Promise<unknown> {
+    const onCall = this.settings.isLenient ? undefined : activeScope()?.options.onCall;
+    if (onCall === undefined) {
+      return call();
+    }
+    let decide: (() => void) | undefined;
+    onCall(
+      new Promise((resolve) => {
+        decide = resolve;
+      }),
+    );
+    const result: Promise<unknown> = call(decide)
+      .finally(decide)
+      .catch((error: unknown) => {
+        if (isPause(error) && !(error instanceof RunPaused)) {
+          // The run reports the framework's interrupt. As an unhandled rejection, it would end the process.
+          result.catch(() => undefined);
+        }
+        throw error;
+      });
+    return result;
+  }
+
+  private async call(receiver: unknown, args: unknown, rest: readonly unknown[], onStart?: () => void): Promise<unknown> {
+    const call = { ...this.checked(receiver, args, rest), onStart };
     const planned = HandOver.take(this);
     if (planned !== undefined) {
       return planned.watch(() => this.attempt(planned.sessionId, this.labeled(call), planned.request));
@@ -210,6 +235,7 @@ export class GuardedFunction {
     const own = { id, branch: id, name, arguments: json, args: snapshot, labels, isFunction: true, origin: this };
     const request = { ...own, beforeLookup: requireCommitted, ...more };
     const execute = async (checked?: CheckedArguments): Promise<unknown> => {
+      call.onStart?.();
       const result = await snapshot.call(this.target, rest, checked);
       if (Object.prototype.toString.call(result).endsWith("Generator]")) {
         throw new NotStarted(`${this.name} returned a generator, whose body has not run; return an array`);

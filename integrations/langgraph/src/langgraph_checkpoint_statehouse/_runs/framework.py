@@ -7,6 +7,7 @@ PRIVATE_NAMES = {
         "langgraph._internal._config": ["ensure_config", "merge_configs"],
         "langgraph._internal._constants": ["CONFIG_KEY_CHECKPOINTER", "CONFIG_KEY_DURABILITY", "TASKS"],
         "langgraph._internal._runnable": ["RunnableCallable", "RunnableSeq"],
+        "langgraph.pregel._write": ["ChannelWrite"],
     },
     ("langgraph-prebuilt", ">=1.1.1,<2"): {
         "langgraph.prebuilt": [

@@ -103,7 +103,7 @@ class Invocation:
         self._fence = Fence(self._session_id)
         self._spoken = self._spoken_in(input)
         self._stored: Future[BaseException | None] | None = None
-        self._has_events = self._has_callbacks = False
+        self._has_events = self._has_callbacks = self._is_strict = False
         self._scope: RunScope | None = None
         self._given_config, self.config = self.config, completed(graph, self.config)
         self.withheld: list[Any] = []
@@ -185,7 +185,9 @@ class Invocation:
         return self.is_at_breakpoint and isinstance(error, GraphDrained)
 
     def check_end(self) -> Plan[None]:
-        """Raises if a graph has found nothing to continue although a call was approved, as after a node was renamed."""
+        """Raises if the graph has ended without a call: one that has paused after its node ended, or an approved one."""
+        if self._is_strict:
+            self.scope.require_no_pause()
         if self._mode == "continue" and not self.scope.served and self.scope.previous in ("ready", "failed"):
             yield Call(self.scope.require_progress, self.scope.arequire_progress)
         yield Call(self.scope.require_results, self.scope.arequire_results)
@@ -259,9 +261,11 @@ class Invocation:
             is_detached=self._is_detached,
         )
         scope.on_pause, scope.restarts = raise_interrupt, self._thread is None
-        if recorder and recorder._settings.is_strict:
-            scope.before_call = repeat_interrupt
-            self._configure({RAISED: RaisedPauses(scope)})
+        self._is_strict = bool(recorder and recorder._settings.is_strict)
+        if self._is_strict:
+            raised = RaisedPauses(scope)
+            scope.before_call, scope.on_call = repeat_interrupt, raised.note_call
+            self._configure({RAISED: raised})
         scope.note_context(self.options.get("context"))
         if isinstance(self.input, dict) and self.input.keys() - {"messages"}:
             scope.origin["state"] = True

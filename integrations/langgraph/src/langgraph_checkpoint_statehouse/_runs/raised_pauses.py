@@ -1,14 +1,16 @@
 """Raises a pause again when the task that has caught it ends.
 
-Otherwise LangGraph would store the task's result and go on, and no later attempt could reach the paused call.
+Otherwise LangGraph would store the task's result and go on, and no later attempt could reach the paused call. For the
+same reason, the result waits until each guarded call that the task has not awaited has started or ended.
 """
 
 import math
 import time
 from collections.abc import AsyncGenerator, AsyncIterator, Callable, Iterator
+from concurrent.futures import Future
 from contextlib import aclosing, contextmanager
 from dataclasses import dataclass
-from functools import wraps
+from functools import partial, wraps
 from typing import Any
 from weakref import ref
 
@@ -16,11 +18,13 @@ from langchain_core.runnables import RunnableConfig
 from langchain_core.runnables.config import var_child_runnable_config
 from langgraph._internal._runnable import RunnableCallable, RunnableSeq
 from langgraph.errors import GraphInterrupt
+from langgraph.pregel._write import ChannelWrite
 from langgraph.runtime import get_runtime
 from langgraph.types import Interrupt
 
 from statehouse import StatehouseError
 from statehouse.runs import Pause
+from statehouse.runs._core.unstored import await_all, wait_for
 from statehouse.runs.binding import RunScope
 
 from .context import task_namespace
@@ -44,6 +48,16 @@ class RaisedPauses:
         # A configuration may outlive an invocation that its consumer has dropped.
         self._scope = ref(scope)
         self._raised: list[_Raised] = []
+        self._undecided: dict[Future[None], str] = {}
+
+    def note_call(self, decided: Future[None]) -> None:
+        """Call it in the task that calls a guarded function."""
+        self._undecided[decided] = task_namespace()
+        decided.add_done_callback(self._undecided.pop)
+
+    def undecided(self, task: str) -> list[Future[None]]:
+        """Returns a task's calls that have neither started nor ended."""
+        return [decided for decided, caller in self._undecided.copy().items() if caller == task]
 
     def add(self, task: str, pause: Pause, interrupt: Interrupt) -> None:
         self._raised.append(_Raised(task, pause, interrupt, time.time()))
@@ -85,6 +99,8 @@ def install() -> None:
 def _wrap_invoke(original: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(original)
     def invoke(self: Any, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
+        if undecided := _calls_before(self, config):
+            wait_for(partial(list, undecided))
         with _repeating(config):
             return original(self, input, config, **options)
 
@@ -94,6 +110,8 @@ def _wrap_invoke(original: Callable[..., Any]) -> Callable[..., Any]:
 def _wrap_ainvoke(original: Callable[..., Any]) -> Callable[..., Any]:
     @wraps(original)
     async def ainvoke(self: Any, input: Any, config: RunnableConfig | None = None, **options: Any) -> Any:
+        if undecided := _calls_before(self, config):
+            await await_all(partial(list, undecided))
         with _repeating(config):
             return await original(self, input, config, **options)
 
@@ -113,6 +131,13 @@ def _wrap_astream(original: Callable[..., Any]) -> Callable[..., Any]:
         return repeating(chunks, config) if _raised_in(config) else chunks
 
     return astream
+
+
+def _calls_before(runnable: object, config: RunnableConfig | None) -> list[Future[None]]:
+    """Returns the calls that a runnable waits for. Only the writer of a task's result has any."""
+    if not (config and isinstance(runnable, ChannelWrite) and (raised := _raised_in(config))):
+        return []
+    return raised.undecided(config["configurable"].get("checkpoint_ns") or "")
 
 
 @contextmanager

@@ -5,6 +5,7 @@ import time
 import weakref
 from collections import defaultdict
 from collections.abc import AsyncIterator, Callable, Collection, Iterator, Mapping, Sequence
+from concurrent.futures import Future
 from contextlib import ExitStack, asynccontextmanager, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, replace
@@ -87,6 +88,8 @@ class RunScope:
         """Returns the framework's writes for which a guarded function waits."""
         self.before_call: Callable[[], object] = tuple
         """Raises in order to keep a guarded function from starting."""
+        self.on_call: Callable[[Future[None]], object] = lambda _: None
+        """Gets, when a guarded function is called, the future that is done once it has started or the call has ended."""
         self.is_function: bool = False
         """Whether an entry function has opened it."""
         self.restarts: bool = False
@@ -301,6 +304,11 @@ class RunScope:
     async def arequire_progress(self) -> None:
         """Async version of `require_progress`."""
         await offload(self.require_progress)
+
+    def require_no_pause(self) -> None:
+        """Raises `RunPaused` if the invocation is about to return a result although a pause is open."""
+        if (pauses := self.pauses) and not self._is_interrupted:
+            raise RunPaused(pauses[0])
 
     def require_results(self) -> None:
         """Raises `RunNotRestorable` if an attempt is about to complete without the result of a call that was in flight."""

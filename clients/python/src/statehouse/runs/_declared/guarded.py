@@ -1,8 +1,9 @@
 """A function whose every call passes its guard: in a tool, in a run, or in a run of its own."""
 
 import time
-from collections.abc import Callable, Mapping
-from contextlib import suppress
+from collections.abc import Callable, Iterator, Mapping
+from concurrent.futures import Future, InvalidStateError
+from contextlib import contextmanager, suppress
 from dataclasses import replace
 from datetime import UTC, datetime
 from functools import partial
@@ -70,16 +71,18 @@ class GuardedFunction:
     def call(self, bound: BoundArguments, pending: Pending | None) -> Any:
         snapshot = self.snapshot(bound)
         if session_id := _ambient_session():
-            wait_for(_admitted())
-            return self._call(session_id, snapshot, self._added_labels(snapshot)).run()
+            with _announced() as on_start:
+                wait_for(_admitted())
+                return self._call(session_id, snapshot, self._added_labels(snapshot)).run(on_start=on_start)
         attempt = partial(self.call_alone, snapshot, {})
         return pending.call(attempt, pending.text) if pending else attempt()
 
     async def acall(self, bound: BoundArguments, pending: Pending | None) -> Any:
         snapshot = await self.asnapshot(bound)
         if session_id := _ambient_session():
-            await await_all(_admitted())
-            return await self._call(session_id, snapshot, self._added_labels(snapshot)).arun()
+            with _announced() as on_start:
+                await await_all(_admitted())
+                return await self._call(session_id, snapshot, self._added_labels(snapshot)).arun(on_start=on_start)
         attempt = partial(self.acall_alone, snapshot, {})
         return await (pending.acall(attempt, pending.text) if pending else attempt())
 
@@ -203,18 +206,23 @@ class Call:
     ) -> None:
         self._owned, self._function, self._session_id = owned, function, session_id
         self._snapshot, self._labels = snapshot, labels
+        self._on_start: Callable[[], object] = tuple
 
-    def run(self, kind: CallKind = function_call) -> Any:
+    def run(self, kind: CallKind = function_call, on_start: Callable[[], object] = tuple) -> Any:
+        self._on_start = on_start
         return self._guarded(self._owned, kind).invoke(self._execute, self._function.describe, self._function.restore)
 
-    async def arun(self, kind: CallKind = function_call) -> Any:
+    async def arun(self, kind: CallKind = function_call, on_start: Callable[[], object] = tuple) -> Any:
+        self._on_start = on_start
         call = self._guarded(self._owned, kind)
         return await call.ainvoke(self._aexecute, self._function.describe, self._function.restore)
 
     def _execute(self) -> Any:
+        self._on_start()
         return self._finished(self._snapshot.call())
 
     async def _aexecute(self) -> Any:
+        self._on_start()
         return self._finished(await self._snapshot.call())
 
     def _guarded(self, owned: OwnedGuard, kind: CallKind = function_call) -> FunctionCall:
@@ -234,6 +242,25 @@ class Call:
         result = self._function.checked(result)
         self._function.require_committed(self._snapshot.handles, has_run=True)
         return result
+
+
+@contextmanager
+def _announced() -> Iterator[Callable[[], None]]:
+    """Tells the run's binding of a call, and yields the function that reports its start."""
+    decided: Future[None] = Future()
+    # A waiter that is canceled must not cancel it.
+    decided.set_running_or_notify_cancel()
+
+    def decide() -> None:
+        with suppress(InvalidStateError):
+            decided.set_result(None)
+
+    if scope := current_scope():
+        scope.on_call(decided)
+    try:
+        yield decide
+    finally:
+        decide()
 
 
 def _admitted() -> Unstored:
