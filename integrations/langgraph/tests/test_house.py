@@ -7,12 +7,13 @@ from uuid import uuid4
 import pytest
 from houses import approve, served, tool_calls
 from langchain.agents import create_agent
-from langchain.agents.middleware import wrap_tool_call
+from langchain.agents.middleware import ToolRetryMiddleware, wrap_tool_call
 from langchain_core.language_models import BaseChatModel
 from langchain_core.messages import AIMessage, ToolMessage
 from langchain_core.outputs import ChatGeneration, ChatResult
 from langgraph.checkpoint.memory import InMemorySaver
 from langgraph.graph import START, MessagesState, StateGraph
+from langgraph.prebuilt import ToolNode
 
 from langgraph_checkpoint_statehouse import StatehouseSaver
 from statehouse import UNKNOWN, Done, House
@@ -141,6 +142,23 @@ def test_a_resumed_run_fails_if_middleware_keeps_it_from_its_call_in_flight(shop
     with pytest.raises(RunNotRestorable, match="without the result of its call wire/A"):
         resume()
     assert [run.status for run in shop.house.runs("s")] == ["failed"]
+
+
+@pytest.mark.parametrize("handler", ["middleware", "tool node"])
+def test_an_agent_that_is_not_attached_tells_its_model_that_a_call_may_have_taken_effect(shop, handler):
+    @shop.house.guard(key="order")
+    def wire(order: str, amount: Decimal) -> str:
+        """Sends money."""
+        raise TimeoutError
+
+    if handler == "middleware":
+        graph = create_agent(Clerk(), [wire], middleware=[ToolRetryMiddleware(max_retries=0)])
+    else:
+        plan = ("plan", lambda state: {"messages": [Clerk().invoke(state["messages"])]})
+        builder = StateGraph(MessagesState).add_sequence([plan, ToolNode([wire], handle_tool_errors=True)])
+        graph = builder.add_edge(START, "plan").compile()
+    shown = graph.invoke({"messages": [("user", "wire A 5")]})["messages"][-1].text
+    assert "may have taken effect: do not report it as failed, and do not repeat it" in shown
 
 
 def test_a_rejection_reaches_the_model(shop):

@@ -66,6 +66,13 @@ test("a guarded tool's error result is an unknown outcome", async (t) => {
   assert.equal((await attach(house, { answer, tools: { pay } })("s", "pay A")).kind, "outcome_unknown");
 });
 
+test("an agent that is not attached tells its model that a call may have taken effect", async (t) => {
+  await testHouses(t);
+  const pay = new House("support").guard({ name: "pay", key: "order" }, () => Promise.reject(new Error("timeout")));
+  const state = await agentOf({ answer, tools: { pay } }).invoke(input("pay A"));
+  assert.match(textOf(state), /may have taken effect: do not report it as failed, and do not repeat it/);
+});
+
 test("a resumed run fails if its tool no longer reaches the call that was in flight", async (t) => {
   await testHouses(t);
   const [house, paid] = [new House("support", { price: () => 0 }), []];

@@ -60,6 +60,10 @@ export interface Pause {
   readonly arguments: unknown;
 }
 
+/** An agent that is not attached may show its model the message of `RunPaused` as a tool's error. */
+const MAY_HAVE_EFFECT =
+  "The call may have taken effect: do not report it as failed, and do not repeat it with other arguments or in another way";
+
 /**
  * Ends a run that must pause, if the framework cannot interrupt the run at that point.
  *
@@ -71,7 +75,8 @@ export class RunPaused extends StatehouseError {
   constructor(readonly pause: Pause) {
     const need = pause.kind === "approval" ? "needs the approval" : "has an unknown outcome; reconcile";
     const cause = pause.kind === "interrupt" ? "the application interrupted it" : `${pause.tool} ${need} ${pause.id}`;
-    super(`session ${pause.session} is paused: ${pause.kind === "hold" ? `${pause.id} is on hold` : cause}`);
+    const advice = pause.kind === "outcome_unknown" ? `. ${MAY_HAVE_EFFECT}` : "";
+    super(`session ${pause.session} is paused: ${pause.kind === "hold" ? `${pause.id} is on hold` : cause}${advice}`);
   }
 }
 

@@ -159,8 +159,13 @@ class RunPaused(StatehouseError):
         cause = f" after {type(self.__cause__).__name__}" if self.__cause__ else ""
         return (
             f"{paused}: {subject} has an unknown outcome{cause}; reconcile {pause.id} with the guard's reconcile "
-            "function, in the dashboard or with `statehousectl tool reconcile`"
+            "function, in the dashboard or with `statehousectl tool reconcile`. The call may have taken effect: do not "
+            "report it as failed, and do not repeat it with other arguments or in another way"
         )
+
+    def __repr__(self) -> str:
+        # LangGraph shows a model this form of a tool's exception.
+        return f"{type(self).__name__}({str(self)!r})" if self.pause.kind == "outcome_unknown" else super().__repr__()
 
 
 class PauseSignal(BaseException):
