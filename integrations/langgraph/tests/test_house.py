@@ -161,6 +161,20 @@ def test_an_agent_that_is_not_attached_tells_its_model_that_a_call_may_have_take
     assert "may have taken effect: do not report it as failed, and do not repeat it" in shown
 
 
+@pytest.mark.parametrize(("last", "status"), [("ai", "completed"), ("tool", "failed")])
+def test_a_stream_that_is_left_just_before_its_event_loop_ends_completes_only_at_its_answer(shop, last, status):
+    graph = shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver()))
+
+    async def read():
+        given = {"messages": [("user", "refund A 5")]}, {"configurable": {"thread_id": "s"}}
+        async for state in graph.astream(*given, stream_mode="values"):
+            if (state["messages"][-1].type, state["messages"][-1].text) == (last, "sent 5"):
+                break
+
+    asyncio.run(read())
+    assert [run.status for run in shop.house.runs("s")] == [status]
+
+
 def test_a_rejection_reaches_the_model(shop):
     say(shop.house.attach(create_agent(Clerk(), [shop.refund], checkpointer=InMemorySaver())), "refund A 60")
     shop.db.approvals("").refuse(shop.db.approvals("").pending()[0], "ada")

@@ -2,6 +2,7 @@
 
 import copy
 import time
+from asyncio import CancelledError
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future
 from contextlib import contextmanager, suppress
@@ -103,7 +104,7 @@ class Invocation:
         self._fence = Fence(self._session_id)
         self._spoken = self._spoken_in(input)
         self._stored: Future[BaseException | None] | None = None
-        self._has_events = self._has_callbacks = self._is_strict = False
+        self._has_events = self._has_callbacks = self._is_strict = self._is_left = False
         self._scope: RunScope | None = None
         self._given_config, self.config = self.config, completed(graph, self.config)
         self.withheld: list[Any] = []
@@ -163,6 +164,15 @@ class Invocation:
         self._reported = [*(self._reported or ()), *interrupts]
         return True
 
+    @contextmanager
+    def yielding(self) -> Iterator[None]:
+        """Notes that the consumer leaves at a chunk. An event loop that ends then closes the stream with other errors."""
+        try:
+            yield
+        except GeneratorExit, CancelledError:
+            self._is_left = self._is_strict
+            raise
+
     def note_interrupts(self) -> Plan[None]:
         """Makes the interrupts at which the graph has stopped part of its run."""
         scope, self._reported = self.scope, None
@@ -196,12 +206,13 @@ class Invocation:
         """Releases the run. It has completed if the consumer has left the stream after the final answer."""
         if self._scope is None:
             return
+        is_dropped = is_dropped or self._is_left
         try:
             if is_dropped and self._reported is not None:
                 # The consumer has left at the interrupt, before the graph could report it.
                 self._ending.note(self._reported)
                 yield from self._note_late_interrupts()
-            elif is_dropped and (self._has_events or isinstance(error, GeneratorExit)):
+            elif is_dropped and (self._has_events or self._is_left or isinstance(error, GeneratorExit)):
                 with suppress(Exception):
                     error = None if (yield from self._has_delivered_all()) else error
         finally:

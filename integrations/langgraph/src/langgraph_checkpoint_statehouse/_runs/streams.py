@@ -144,7 +144,8 @@ async def _astream(
                 if chunk is chunks:
                     break
                 if own is None or own.delivers(chunk):
-                    yield chunk
+                    with own.yielding() if own else nullcontext():
+                        yield chunk
         if own:
             await arun(own.note_interrupts())
             own.defer_replies(_adrain)
