@@ -94,20 +94,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-      <exclusions>
-        <!-- The node serves only the text format. The protobuf one would add 1.5 MB to the server wheel. -->
-        <exclusion>
-          <groupId>io.prometheus</groupId>
-          <artifactId>prometheus-metrics-exposition-formats</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>io.prometheus</groupId>
-      <artifactId>prometheus-metrics-exposition-textformats</artifactId>
-      <!-- That of the prometheus-metrics-core that Micrometer brings. -->
-      <version>1.10.0</version>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>com.nimbusds</groupId>
@@ -268,6 +254,14 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
+          <execution>
+            <id>runtime-classpath</id>
+            <configuration>
+              <!-- The node serves only Prometheus's text format; the protobuf one would add 1.5 MB to the server wheel.
+                   It stays a dependency, so that an application that embeds a node gets one version of all these jars. -->
+              <excludeArtifactIds>prometheus-metrics-exposition-formats</excludeArtifactIds>
+            </configuration>
+          </execution>
           <execution>
             <id>dashboard-libraries</id>
             <goals>
