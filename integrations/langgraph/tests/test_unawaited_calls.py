@@ -100,3 +100,24 @@ def test_a_graph_returns_no_result_if_a_call_has_paused_after_its_node_ended(hou
     with pytest.raises(RunPaused, match="unknown outcome"):
         asyncio.run(house.attach(chain(start, finish)).ainvoke(said("pay"), thread("s")))
     assert statuses(house) == ["paused"]
+
+
+def test_serve_delivers_the_result_only_after_an_approved_call_that_nobody_awaits(house):
+    effects, tasks = [], []
+
+    @house.guard(key="order", approval=True)
+    async def pay(order: str) -> None:
+        await asyncio.sleep(1)  # outlasts the graph
+        effects.append("pay")
+
+    async def start(state):
+        tasks.append(asyncio.create_task(pay("A")))
+
+    async def main():
+        await house.attach(chain(start)).ainvoke(said("pay"), thread("s"))
+        assert is_pause(tasks[0].exception())
+        approve(house.client)
+        await house.aserve(once=True, on_result=lambda run, state: effects.append("result"))
+
+    asyncio.run(main())
+    assert (effects, statuses(house)) == (["pay", "result"], ["completed"])

@@ -99,6 +99,18 @@ test("the pause of a call that nobody awaits interrupts its node, which pays aft
   assert.deepEqual([effects, (await house.runs("s"))[0].status], [["pay", "mail"], "completed"]);
 });
 
+test("serve delivers the result only after an approved call that nobody awaits", async (t) => {
+  const { db, house, effects } = await setUp(t);
+  const wire = house.guard({ name: "wire", key: "order", approval: true }, async () => {
+    await sleep(1000); // outlasts the graph
+    effects.push("wire");
+  });
+  await house.attach(single((state) => void wire(state)).compile(saved())).invoke({ order: "A" }, thread);
+  await decide(db);
+  await house.serve({ once: true, onResult: () => effects.push("result") });
+  assert.deepEqual([effects, (await house.runs("s"))[0].status], [["wire", "result"], "completed"]);
+});
+
 test("a call that the last node does not await is executed, and may outlast the run", async (t) => {
   const [{ house }, answer, calls] = [await setUp(t), Promise.withResolvers(), []];
   const wire = house.guard({ name: "wire", key: "order" }, () => answer.promise);

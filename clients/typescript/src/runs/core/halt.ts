@@ -10,6 +10,7 @@ const POLL_MS = 10;
 /** A step in progress. A tool call has the key by which the steps inside it know it. */
 export interface Step {
   readonly key?: string;
+  readonly call?: { readonly isFunction?: boolean | undefined };
 }
 
 /** A tool call that encloses a step. */
@@ -69,11 +70,13 @@ export class Halt {
   }
 
   /** Waits for the steps in progress, apart from those that enclose a stopped one. */
-  async settled(): Promise<void> {
-    const deadline = performance.now() + WAIT_MS_MAX;
-    while ([...this.steps].some(({ key }) => !this.stopped.has(key)) && performance.now() < deadline) {
-      await pause(POLL_MS);
-    }
+  settled(): Promise<void> {
+    return this.untilNone(({ key }) => !this.stopped.has(key));
+  }
+
+  /** Waits for the guarded functions in progress. */
+  functionsEnded(): Promise<void> {
+    return this.untilNone(({ call }) => call?.isFunction === true);
   }
 
   /** Throws a step's error. The halt's own waits for the parallel steps, since the framework would abort them. */
@@ -90,5 +93,12 @@ export class Halt {
       listener?.(this.error);
     }
     throw error;
+  }
+
+  private async untilNone(isAwaited: (step: Step) => boolean): Promise<void> {
+    const deadline = performance.now() + WAIT_MS_MAX;
+    while ([...this.steps].some(isAwaited) && performance.now() < deadline) {
+      await pause(POLL_MS);
+    }
   }
 }

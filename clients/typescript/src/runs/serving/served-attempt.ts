@@ -138,6 +138,10 @@ export class ServedAttempt<Prepared, Result, Chunk> {
       emit,
     };
     const result = await servedRun.run(run, () => resuming(() => this.entry.resume(served)));
+    if (!run.settings.isLenient) {
+      // The process may exit after the result, which would lose a call that the code has not awaited.
+      await run.halt.functionsEnded();
+    }
     // The last response is not fenced.
     await run.ownership.requireDeliverable(run.statusOf(run.reported) === "completed");
     return result as Result;

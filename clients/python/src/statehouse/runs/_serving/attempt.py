@@ -2,6 +2,7 @@
 
 import asyncio
 import logging
+import time
 from collections.abc import Callable
 from contextvars import Context, copy_context
 from functools import partial
@@ -14,9 +15,12 @@ from .._common.threads import in_thread, offload
 from .._core.declaration import Declaration
 from .._core.run import Run
 from .._core.served import SERVED, EntryPoint, ServedRun
+from .._core.tool import ToolCall
 from .._guards.guard import NoResult, Pause, RunPaused
 
 _log = logging.getLogger("statehouse.runs")
+_CALLS_WAIT_SECONDS_MAX = 60.0
+_CALLS_POLL_SECONDS = 0.01
 
 
 class ServeOptions(TypedDict, total=False):
@@ -105,6 +109,8 @@ class ServedAttempt:
             result = await self._resume(served)
         finally:
             SERVED.reset(token)
+        if self._run.settings.is_strict:
+            await self._await_guarded_calls()
         if self._run.stop:
             raise self._run.stop
         # A binding that has passed the run on to its framework's server has released it.
@@ -113,6 +119,14 @@ class ServedAttempt:
             if await offload(self._run.is_unfinished):
                 raise served.lacks("input", "the agent had no state from which to continue")
         return served.is_paused, result
+
+    async def _await_guarded_calls(self) -> None:
+        """The process may exit after the result, which would lose a call that the code has not awaited."""
+        deadline = time.monotonic() + _CALLS_WAIT_SECONDS_MAX
+        while time.monotonic() < deadline and any(
+            isinstance(call, ToolCall) and call.guard for call in self._run.calls.copy()
+        ):
+            await asyncio.sleep(_CALLS_POLL_SECONDS)
 
     async def _emit(self, chunk: Any) -> None:
         if await self._notify(self._on_chunk, chunk):
