@@ -657,6 +657,11 @@ def test_the_name_of_a_sentinel_cannot_use_its_approval(db, house):
     assert calls == []
 
 
+def test_a_sentinel_that_the_annotation_lacks_is_named(house):
+    with pytest.raises(GuardError, match=r"is the sentinel OMITTED; annotate it with a union, as in int \| OMITTED"):
+        declared(house.guard, int, [], key="id")("A", OMITTED)
+
+
 if sys.version_info >= (3, 15):
     from builtins import frozendict
 

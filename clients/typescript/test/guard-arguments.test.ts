@@ -518,6 +518,9 @@ test("a Temporal value is approved as its text, and reaches the function with it
     assert.deepEqual(await approve(db, pay({ id, value })), { id, value: text });
     assert.equal(await pay({ id, value }), `${id} ${text}`);
   }
+  const byDay = house.guard({ name: "close", key: "value" }, (_: Call) => "closed");
+  const day = Reflect.get(globalThis, "Temporal").PlainDate.from("2027-01-08");
+  await assert.rejects(byDay({ id: "A", value: day }), /the key of close is '2027-01-08' \(a PlainDate\)/);
   const unbalanced = Reflect.get(globalThis, "Temporal").Duration.from({ milliseconds: 1500 });
   await assert.rejects(pay({ id: "A", value: unbalanced }), /is a Duration, which cannot be rebuilt/);
 });

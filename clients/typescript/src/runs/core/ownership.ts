@@ -288,7 +288,7 @@ export class Ownership {
     }
     const [unused] = (isComplete && now.unused_approvals) || [];
     if (unused !== undefined) {
-      const remedy = "continue it with the code that paused it, or cancel it";
+      const remedy = "continue it with the code that paused it, which must await the call, or cancel it";
       throw new RunNotRestorable(
         `run ${id} of session ${sessionId} ended without reaching its approved call ${unused}; ${remedy}`,
       );

@@ -3,6 +3,7 @@
 import { createHash } from "node:crypto";
 import { digest } from "../common/digest.js";
 import type { RunInfo } from "../common/run-info.js";
+import { isObject } from "../common/values.js";
 import { type Guard, GuardError } from "./guard.js";
 
 /** Ends the id of a run that answers a chat message again, after an edit or a regeneration. */
@@ -35,7 +36,8 @@ export function keyOf({ key }: Guard, tool: string, args: unknown, run: RunInfo)
     );
   }
   if (!((typeof value === "string" && value !== "") || typeof value === "bigint" || Number.isSafeInteger(value))) {
-    throw new GuardError(`the key of ${tool} is '${String(value)}'; it must be a non-empty string or an integer`);
+    const kind = isObject(value) ? ` (a ${value.constructor?.name})` : "";
+    throw new GuardError(`the key of ${tool} is '${String(value)}'${kind}; it must be a non-empty string or an integer`);
   }
   return String(value);
 }

@@ -667,7 +667,7 @@ class Run:
         if unused := stored.get("unused_approvals"):
             raise RunNotRestorable(
                 f"run {now.id} of session {now.session_id} ended without reaching its approved call {unused[0]}; "
-                "serve it with the code that paused it and retry it, or cancel it"
+                "serve it with the code that paused it, which must await the call, and retry it; or cancel it"
             )
 
     def _stored(self) -> _contract.RunInfo:

@@ -44,9 +44,9 @@ def rebuilt(annotation: Any, stored: Any, is_exact: bool = False) -> Any:
         return build(inner, stored)
     if origin in (Union, types.UnionType):
         # A sentinel is stored as its name, which `str` would accept too.
-        ordered = sorted(members, key=_is_sentinel, reverse=True)
+        ordered = sorted(members, key=is_sentinel, reverse=True)
         return _first_fit([partial(build, member, stored) for member in ordered], stored, is_exact)
-    if _is_sentinel(annotation):
+    if is_sentinel(annotation):
         return {str(annotation): annotation}[stored]
     if annotation in (None, types.NoneType):
         return _checked(stored, types.NoneType)
@@ -112,6 +112,11 @@ def is_model(value: Any) -> bool:
     return hasattr(type(value), "model_fields_set")
 
 
+def is_sentinel(value: Any) -> bool:
+    """Recognizes the built-in class of Python 3.15, and its backport in `typing_extensions`."""
+    return type(value).__name__ == "sentinel"
+
+
 def unset_fields(value: Any) -> list[list[str]]:
     """Returns, for each Pydantic model in a value, the fields that its caller left at their defaults."""
     return [sorted(dict(model).keys() - model.model_fields_set) for model in _models(value)]
@@ -139,11 +144,6 @@ def _aliased(annotation: Any) -> Any:
     """Returns the type behind a `NewType` or a `type` statement, or None."""
     member = {"NewType": "__supertype__", "TypeAliasType": "__value__"}.get(type(annotation).__name__)
     return getattr(annotation, member) if member else None
-
-
-def _is_sentinel(annotation: Any) -> bool:
-    """Recognizes the built-in class of Python 3.15, and its backport in `typing_extensions`."""
-    return type(annotation).__name__ == "sentinel"
 
 
 def _first_fit(builders: Sequence[Callable[[], Any]], stored: Any, is_exact: bool) -> Any:

@@ -25,7 +25,7 @@ from .._core.steps import NotStarted
 from .._guards.arguments import Arguments, Place, at, decimals_in, put, real_form, without
 from .._guards.guard import GuardError
 from .defaults import Defaults
-from .forms import FROZEN_DICT, SEQUENCES, is_same, mark_unset, unset_fields
+from .forms import FROZEN_DICT, SEQUENCES, is_same, is_sentinel, mark_unset, unset_fields
 from .parameters import Parameters
 
 RECEIVER = "self"
@@ -191,6 +191,11 @@ class ExactSnapshot(Snapshot):
             raise GuardError(
                 f"the argument {name} of {self._parameters.name} is of type {type(value).__name__}, "
                 f"but is annotated {annotation.__name__}; convert it, or change the annotation"
+            )
+        if is_sentinel(value):
+            raise GuardError(
+                f"the argument {name} of {self._parameters.name} is the sentinel {value}; "
+                f"annotate it with a union, as in int | {value}"
             )
         is_untyped = annotation in (Any, Parameter.empty) and name in self._parameters.signature.parameters
         cause = (
