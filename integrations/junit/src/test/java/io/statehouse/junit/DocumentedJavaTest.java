@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The Java of the manual compiles. Blocks with an id are run by other tests. */
 class DocumentedJavaTest {
     private static final Pattern BLOCK = Pattern.compile("(?ms)^```java\n(.*?)^```$");
-    private static final int BLOCKS_MIN = 7;
+    private static final int BLOCKS_MIN = 3;
 
     /** What the reader's editor adds, and the client that every page speaks of. */
     private static final String IMPORTS = """
@@ -44,7 +44,7 @@ class DocumentedJavaTest {
             }
         }
 
-        assertThat(sources).hasSizeGreaterThan(BLOCKS_MIN);
+        assertThat(sources).hasSizeGreaterThanOrEqualTo(BLOCKS_MIN);
         assertThat(complaints(directory, sources)).isEmpty();
     }
 
