@@ -1,5 +1,7 @@
 package io.statehouse.node.agent;
 
+import static org.awaitility.Awaitility.await;
+
 import io.statehouse.statemachine.json.JsonNode;
 import io.statehouse.statemachine.json.JsonNode.JsonArray;
 import io.statehouse.statemachine.json.JsonNode.JsonNumber;
@@ -15,17 +17,21 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.IntConsumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /** A JSON-RPC client that knows nothing but JSON, in a namespace of its own. */
 public final class Rpc implements AutoCloseable {
     private static final int FEW = 20;
+    private static final Pattern SHED = Pattern.compile("(newWork|runStep)WaitMillisMax is \\d+ on this node");
+    private static final Duration SHED_TIMEOUT = Duration.ofMinutes(2);
 
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -130,6 +136,22 @@ public final class Rpc implements AutoCloseable {
     }
 
     HttpResponse<String> send(HttpRequest request) {
+        return send(http, request);
+    }
+
+    /** Sends a request, and retries it while the node sheds it. Shedding depends on the machine's speed, and clients retry too. */
+    public static HttpResponse<String> send(HttpClient http, HttpRequest request) {
+        HttpResponse<String> first = sendOnce(http, request);
+        return isShed(first)
+                ? await().atMost(SHED_TIMEOUT).until(() -> sendOnce(http, request), response -> !isShed(response))
+                : first;
+    }
+
+    private static boolean isShed(HttpResponse<String> response) {
+        return SHED.matcher(response.body()).find();
+    }
+
+    private static HttpResponse<String> sendOnce(HttpClient http, HttpRequest request) {
         try {
             return http.send(request, HttpResponse.BodyHandlers.ofString());
         } catch (IOException e) {

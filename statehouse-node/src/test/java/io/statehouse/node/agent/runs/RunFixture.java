@@ -523,9 +523,7 @@ abstract class RunFixture {
                 .header("Authorization", "Bearer " + token)
                 .POST(HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')))
                 .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofString())
-                .join()
-                .body();
+        return Rpc.send(http, request).body();
     }
 
     /** Returns an object with these members, of which later ones replace earlier ones. */
