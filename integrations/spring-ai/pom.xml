@@ -137,4 +137,19 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <!-- The default depends on the cores. In a full pool, a tool that awaits a subagent's stream can deadlock Spring AI. -->
+            <reactor.schedulers.defaultBoundedElasticSize>64</reactor.schedulers.defaultBoundedElasticSize>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

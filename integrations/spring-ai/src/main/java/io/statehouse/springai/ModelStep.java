@@ -4,7 +4,6 @@ import io.statehouse.client.Json;
 import io.statehouse.client.runs.ModelCall;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -14,7 +13,6 @@ import org.springframework.ai.chat.client.ChatClientResponse;
 import org.springframework.ai.chat.model.ChatResponse;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Makes one model call of a turn and records it, or returns its recorded response. */
 final class ModelStep {
@@ -53,13 +51,12 @@ final class ModelStep {
             Turn turn, ChatClientRequest request, Function<ChatClientRequest, Flux<ChatClientResponse>> model) {
         return Flux.defer(() -> {
             turn.isPrepared = true;
-            Executor executor = Schedulers.boundedElastic()::schedule;
             // A cancellation must not interrupt this: a reservation whose ID is lost would be charged.
-            var begun = CompletableFuture.supplyAsync(() -> new ModelStep(turn, request), executor);
+            var begun = CompletableFuture.supplyAsync(() -> new ModelStep(turn, request), BlockingWork.EXECUTOR);
             return Mono.fromFuture(begun, true)
                     .flatMapMany(step -> step.sendStreamed(model))
                     .doOnCancel(() -> {
-                        var _ = begun.thenAcceptAsync(ModelStep::cancel, executor);
+                        var _ = begun.thenAcceptAsync(ModelStep::cancel, BlockingWork.EXECUTOR);
                     });
         });
     }
@@ -70,12 +67,6 @@ final class ModelStep {
         if (call != null) {
             var _ = call.stopped().thenRun(action);
         }
-    }
-
-    /** Runs an action off the event loop. It finishes even if the subscriber cancels. */
-    static Mono<ChatClientResponse> blocking(Runnable action) {
-        return Mono.fromFuture(() -> CompletableFuture.runAsync(action, Schedulers.boundedElastic()::schedule), true)
-                .then(Mono.empty());
     }
 
     private ChatClientResponse send(Function<ChatClientRequest, ChatClientResponse> model) {
@@ -130,7 +121,7 @@ final class ModelStep {
     }
 
     private Mono<ChatClientResponse> ending(Runnable action) {
-        return Mono.defer(() -> isOver.getAndSet(true) ? Mono.empty() : blocking(action));
+        return Mono.defer(() -> isOver.getAndSet(true) ? Mono.empty() : BlockingWork.run(action));
     }
 
     private @Nullable Json finish(@Nullable ChatResponse response) {

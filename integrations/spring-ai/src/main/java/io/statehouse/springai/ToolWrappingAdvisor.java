@@ -28,7 +28,6 @@ import org.springframework.ai.tool.ToolCallback;
 import org.springframework.core.Ordered;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
-import reactor.core.scheduler.Schedulers;
 
 /** Runs outside the tool loop: starts and ends a request's {@link Turn}, and replaces its tools with {@link RecordedTool}s. */
 final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
@@ -76,9 +75,9 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
                                     .map(response -> unwrap(turn, response))
                                     .doOnNext(response -> noteAnswer(turn, response))
                                     .onErrorMap(ToolWrappingAdvisor::ownCause),
-                            run -> ModelStep.blocking(() -> complete(turn)),
-                            (run, failure) -> ModelStep.blocking(() -> run.fail(failure)),
-                            run -> ModelStep.blocking(
+                            run -> BlockingWork.run(() -> complete(turn)),
+                            (run, failure) -> BlockingWork.run(() -> run.fail(failure)),
+                            run -> BlockingWork.run(
                                     () -> run.fail(new CancellationException("the stream was canceled"))))
                     // Reactor wraps an exception of the completion.
                     .onErrorMap(failure ->
@@ -99,7 +98,7 @@ final class ToolWrappingAdvisor implements CallAdvisor, StreamAdvisor {
             return Mono.empty();
         }
         CompletableFuture<Optional<Throwable>> failure = CompletableFuture.runAsync(
-                        () -> awaitTurn(turn, request), Schedulers.boundedElastic()::schedule)
+                        () -> awaitTurn(turn, request), BlockingWork.EXECUTOR)
                 .handle((done, thrown) -> Optional.ofNullable(thrown).map(Throwable::getCause));
         return Mono.fromFuture(failure, true)
                 .flatMap(cause -> cause.isEmpty() ? Mono.empty() : Mono.error(cause.get()));

@@ -17,10 +17,12 @@ import io.statehouse.client.runs.RunInfo.Status;
 import io.statehouse.client.runs.SessionBusyException;
 import io.statehouse.junit.StatehouseTest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -30,6 +32,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.ai.chat.client.ChatClient;
 import org.springframework.ai.chat.client.advisor.MessageChatMemoryAdvisor;
 import org.springframework.ai.chat.memory.MessageWindowChatMemory;
+import reactor.core.scheduler.Schedulers;
 
 /** Second messages and stops in a chat client with a memory. */
 @StatehouseTest
@@ -63,6 +66,28 @@ class ChatTurnsTest {
         assertThat(first).succeedsWithin(DEADLINE).isEqualTo("result: sent");
         assertThat(second).succeedsWithin(DEADLINE).isEqualTo("hello");
         assertThat(prompts).last().asString().containsSubsequence("pay A 5", "result: sent", "thanks");
+    }
+
+    @Test
+    void moreStreamsCanWaitThanReactorHasThreads(StatehouseClient client) {
+        Recorder recorder = recorder(client, OnMessage.QUEUE);
+        ChatClient chat = chat(recorder);
+        List<String> sessions = List.of("a", "b", "c", "d");
+        List<CompletableFuture<String>> answers = new ArrayList<>();
+        sessions.forEach(session -> answers.add(stream(chat, session, "pay A 5")));
+        await().atMost(DEADLINE).until(() -> recorder.runs(Status.RUNNING).size() == sessions.size());
+
+        int waiting = Schedulers.DEFAULT_BOUNDED_ELASTIC_SIZE + 1;
+        for (int number = 0; number < waiting; number++) {
+            answers.add(stream(chat, sessions.get(number % sessions.size()), "thanks " + number));
+        }
+        await().atMost(DEADLINE)
+                .untilAsserted(() -> assertThat(recorder.runs(Status.QUEUED)).hasSize(waiting));
+        proceed.countDown();
+
+        assertThat(CompletableFuture.allOf(answers.toArray(CompletableFuture[]::new)))
+                .succeedsWithin(DEADLINE);
+        assertThat(answers).extracting(CompletableFuture::join).containsOnly("result: sent", "hello");
     }
 
     @Test
@@ -152,6 +177,13 @@ class ChatTurnsTest {
         var answer = CompletableFuture.supplyAsync(() -> say(chat, text, isStreamed), work -> new Thread(work).start());
         await().atMost(DEADLINE).until(() -> isBusy || answer.getNow(null) != null);
         return answer;
+    }
+
+    private static CompletableFuture<String> stream(ChatClient chat, String session, String text) {
+        return chat.prompt(text).advisors(StatehouseRuns.session(session)).stream()
+                .content()
+                .collect(Collectors.joining())
+                .toFuture();
     }
 
     private static void assertStopped(CompletableFuture<String> answer) {
