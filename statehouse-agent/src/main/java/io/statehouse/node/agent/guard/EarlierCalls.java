@@ -99,6 +99,9 @@ final class EarlierCalls {
 
     /** Returns the equal calls that the new one may adopt; those with an effect come first. */
     Stream<GuardedCall> repeated() {
+        if (isKeyedFunction()) {
+            return Stream.empty();
+        }
         CallOwner owner = CallOwner.of(request.call().agent(), run.user());
         Stream<Earlier> orphans = unaccounted()
                 .filter(one -> runs == null || (one.standing == Kinship.Standing.ORPHANED && isPlannedAgain(one)))
@@ -108,6 +111,17 @@ final class EarlierCalls {
         return Stream.concat(all().stream().filter(Earlier::isOwnStep), orphans)
                 .filter(one -> isEqual(one.call, one.tool()) && owner.maySee(one.call.owner(), true))
                 .map(Earlier::call);
+    }
+
+    /** Such a call is recognized by its key and its arguments, and not by a model's messages. */
+    private boolean isKeyedFunction() {
+        return runs == null && request.plan() == null;
+    }
+
+    /** A strict function inside a tool stands for the model's call of that tool, whose plan may have replaced another. */
+    private boolean followsPlan() {
+        return request.plan() != null
+                || (Defaults.isTrue(request.policy().isStrict()) && new EnclosingCalls(change, request).plan() != null);
     }
 
     private static boolean isPlannedAgain(Earlier earlier) {
@@ -150,7 +164,9 @@ final class EarlierCalls {
 
     /** Returns the run's calls whose plans were replaced, and which this attempt has not made. */
     Stream<GuardedCall> leftBehind() {
-        return Stream.concat(unaccounted().filter(this::isReplaced).map(Earlier::call), reportedAsDisplaced());
+        Stream<Earlier> replaced =
+                isKeyedFunction() ? Stream.empty() : unaccounted().filter(this::isReplaced);
+        return Stream.concat(replaced.map(Earlier::call), reportedAsDisplaced());
     }
 
     private boolean isReplaced(Earlier earlier) {
@@ -194,7 +210,7 @@ final class EarlierCalls {
 
     private List<Earlier> read() {
         List<StoredRun> relevant = new ArrayList<>(runs == null ? List.of() : runs.ofUser());
-        if (relevant.isEmpty() && (run.attempt() == 1 || (runs == null && request.plan() == null))) {
+        if (relevant.isEmpty() && (run.attempt() == 1 || (runs == null && !followsPlan()))) {
             return List.of();
         }
         relevant.add(run);
