@@ -43,6 +43,12 @@ public final class RefusedKeys {
                         .with(KEEP, call.policy().keepMs());
     }
 
+    /** Returns whether an approval was requested for another business key than the call's. Those of release 0.4 name none. */
+    public static boolean isForOtherKey(StoredApproval approval, BeginGuard call) {
+        String shown = DocumentBuilder.of(approval.request().document()).optionalText(KEY);
+        return shown != null && call.key() != null && !shown.equals(call.key().sha256());
+    }
+
     /** Returns whether a call's key is marked, and makes the change conditional on that. */
     public static boolean isRefused(SessionChange change, BeginGuard call) {
         BusinessKey key = call.key();

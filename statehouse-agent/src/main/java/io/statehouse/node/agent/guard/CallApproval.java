@@ -72,7 +72,11 @@ final class CallApproval {
     }
 
     private boolean hasRefusedKey() {
-        return Defaults.isTrue(request.policy().isStrict()) && RefusedKeys.isRefused(change, request);
+        return isStrict() && RefusedKeys.isRefused(change, request);
+    }
+
+    private boolean isStrict() {
+        return Defaults.isTrue(request.policy().isStrict());
     }
 
     @Nullable
@@ -100,6 +104,11 @@ final class CallApproval {
         }
         if (!coversArguments(stored)) {
             withdraw("the arguments of its call changed");
+            return requestNew(slot, run, question, limits);
+        }
+        // A key may read what the arguments do not show, such as the tenant.
+        if (isStrict() && RefusedKeys.isForOtherKey(stored, request)) {
+            withdraw("the key of its call changed");
             return requestNew(slot, run, question, limits);
         }
         if ((request.key() == null || question.isAboutReplay()) && !question.isCoveredBy(stored)) {

@@ -250,7 +250,8 @@ final class CallDecision {
             slot.ensurePointer();
         }
         if (verdict == null && record.status() == ToolStatus.AMBIGUOUS) {
-            verdict = new UnknownOutcome(request, events, slot).decide();
+            var unknown = new UnknownOutcome(request, events, slot);
+            verdict = hasClaimedOtherKey(record) ? unknown.pause() : unknown.decide();
         }
         if (call.hasClaimed(record)) {
             call.setFailed(record.status() == ToolStatus.FAILED);
@@ -259,6 +260,19 @@ final class CallDecision {
             return verdict;
         }
         return record.status() == ToolStatus.RUNNING ? waitFor(change, slot.key(), record) : reuse(slot.key(), record);
+    }
+
+    /**
+     * Returns whether this run has claimed the call under another key. Whatever has changed the key, such as the tenant, would
+     * also make {@code reconcile} look in the wrong place.
+     */
+    private boolean hasClaimedOtherKey(ToolRecord record) {
+        return Defaults.isTrue(request.policy().isStrict())
+                && request.key() != null
+                && call.hasClaimed(record)
+                && call.claimant().id().equals(run.id())
+                && !slot.isPrivateTo(call)
+                && slot.isOfOtherKeyThan(request.key());
     }
 
     /** Returns the verdict on a call that has turned out to be an earlier one, or null if it is not or that has failed. */

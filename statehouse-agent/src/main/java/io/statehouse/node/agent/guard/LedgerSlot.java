@@ -119,6 +119,15 @@ final class LedgerSlot {
         return record != null && isUnder(record, call.id());
     }
 
+    /** Returns whether the record is that of another business key than the one given. */
+    boolean isOfOtherKeyThan(BusinessKey business) {
+        return record != null
+                && !record.isErased()
+                && !isUnder(record, business.name())
+                && !ToolCallKey.recordName(record.key()).equals(business.sha256())
+                && !business.sha256().equals(record.pointer());
+    }
+
     /** Adds the pointer to a record that a client without runs has stored, so that it survives a change of the mask. */
     void ensurePointer() {
         if (record == null || pointer == null || record.pointer() != null || !isPointerFree(pointer)) {

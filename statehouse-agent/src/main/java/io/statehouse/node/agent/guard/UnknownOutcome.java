@@ -53,6 +53,11 @@ final class UnknownOutcome {
                     RefusalStatus.ERROR,
                     "Not executed: an earlier attempt at this action returned an error, and may have taken effect.");
         }
+        return pause();
+    }
+
+    /** Leaves the outcome to a person. */
+    Verdict pause() {
         events.outcomeUnknown(Long.toString(record.attempt()), slot.key(), error(record));
         return new Verdict.Pause(slot.key(), GuardPauseKind.OUTCOME_UNKNOWN, slot.key());
     }
