@@ -17,6 +17,7 @@
     <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Only the tests of tools use these two. -->
     <spring-ai-mcp.version>2.0.3</spring-ai-mcp.version>
+    <asm.version>9.11.1</asm.version>
     <langchain4j.version>1.26.0</langchain4j.version>
     <!-- Each further test JVM would spend more time starting its own node than it saves. -->
     <tests.forks>1</tests.forks>
@@ -38,11 +39,6 @@
         <version>${spring-boot.version}</version>
         <type>pom</type>
         <scope>import</scope>
-      </dependency>
-      <dependency>
-        <groupId>org.ow2.asm</groupId>
-        <artifactId>asm</artifactId>
-        <version>9.11.1</version>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -69,10 +65,16 @@
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-json</artifactId>
     </dependency>
+    <!-- A direct dependency, so that Maven prefers it to the older one that Spring Boot 3's test starter brings. -->
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
+    </dependency>
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm-analysis</artifactId>
-      <version>9.11.1</version>
+      <version>${asm.version}</version>
     </dependency>
     <!-- The starter uses each of these only if the application has it. -->
     <dependency>
