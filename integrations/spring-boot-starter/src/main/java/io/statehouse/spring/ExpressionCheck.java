@@ -150,8 +150,7 @@ final class ExpressionCheck {
                             || left.isAssignableFrom(right)
                             || right.isAssignableFrom(left)
                             || (Number.class.isAssignableFrom(left) && Number.class.isAssignableFrom(right)),
-                    "it compares a " + left.getSimpleName() + " with a " + right.getSimpleName()
-                            + (left.isEnum() || right.isEnum() ? "; use name()" : ""));
+                    "it compares a " + left.getSimpleName() + " with a " + right.getSimpleName() + remedy(left, right));
             Assert.isTrue(
                     name.equals("==")
                             || name.equals("!=")
@@ -160,6 +159,16 @@ final class ExpressionCheck {
             return Boolean.class;
         }
         return name.equals("+") && (left == String.class || right == String.class) ? String.class : Object.class;
+    }
+
+    private static String remedy(Class<?> left, Class<?> right) {
+        if (left.isEnum() || right.isEnum()) {
+            return "; use name()";
+        }
+        boolean hasNumber = Number.class.isAssignableFrom(left) || Number.class.isAssignableFrom(right);
+        return hasNumber && (left == String.class || right == String.class)
+                ? "; convert the text, as in new java.math.BigDecimal(#amount)"
+                : "";
     }
 
     private void noteIfInexact(Operator operator, Class<?> left, Class<?> right) {

@@ -233,10 +233,9 @@ final class GuardedBeans implements SmartInstantiationAwareBeanPostProcessor, Sm
         }
         named.put(method.beanName, method);
         if (method.annotation.executeApproved() && !method.isServed) {
-            LOG.warn("Approved calls of " + method
-                    + " run only when they are repeated, because its bean is not a singleton or it"
-                    + " needs a handle or a context; set executeApproved = false, or declare that parameter @Nullable"
-                    + " if neither the effect nor an expression depends on it");
+            LOG.warn("Outside a recorded run, an approved or crashed call of " + method
+                    + " is finished only when it is repeated, because " + method.needsCaller
+                    + "; set executeApproved = false to accept that");
         }
     }
 }

@@ -42,6 +42,9 @@ final class GuardedMethod {
     /** Whether the application can finish its calls without their callers. */
     final boolean isServed;
 
+    /** Why only a caller can finish its calls, or null if nothing requires one. */
+    final @Nullable String needsCaller;
+
     private final GuardExpression key;
     private final @Nullable GuardExpression approval;
     private final @Nullable GuardExpression receiver;
@@ -89,9 +92,8 @@ final class GuardedMethod {
         this.settleAfter = duration(resolved.apply(annotation.settleAfter()));
         this.keep = duration(resolved.apply(annotation.keep()));
         boolean isSingleton = beans.containsBean(beanName) && beans.isSingleton(beanName);
-        this.isServed = annotation.executeApproved()
-                && isSingleton
-                && signature.slots.stream().allMatch(slot -> !slot.isHandle() || (slot.isOptional() && !isRead(slot)));
+        this.needsCaller = isSingleton ? neededHandle() : "its bean is not a singleton";
+        this.isServed = annotation.executeApproved() && needsCaller == null;
         Assert.isTrue(
                 isSingleton || receiver != null,
                 "its bean is not a singleton, so its objects would share their results and approvals; set receiver");
@@ -208,6 +210,17 @@ final class GuardedMethod {
                 "receiver must read only the bean, and no parameter may be named self");
     }
 
+    private @Nullable String neededHandle() {
+        return signature.slots.stream()
+                .filter(slot -> slot.isHandle() && (isRead(slot) || !slot.isOptional()))
+                .findFirst()
+                .map(slot -> isRead(slot)
+                        ? "an expression reads its parameter " + slot.name() + ", which is not stored"
+                        : "its parameter " + slot.name()
+                                + " is not stored (declare it @Nullable if the effect does not depend on it)")
+                .orElse(null);
+    }
+
     /** A label is no substitute for the key: it separates approvals, but not results. */
     private void requireBoundContexts() {
         for (String context : signature.undeclaredContexts) {
@@ -215,7 +228,8 @@ final class GuardedMethod {
                     key.parameters.contains(context),
                     "no approval binds its parameter " + context + ", so a caller with another context would use this"
                             + " one's approval and result; if the method takes a tenant or an account from it, read that"
-                            + " in the key, and otherwise set ignore = \"" + context + "\"");
+                            + " in the key, and otherwise set ignore = \"" + context + "\"; to keep an approval for its"
+                            + " own user, read that user in labels = \"user=...\"");
         }
     }
 

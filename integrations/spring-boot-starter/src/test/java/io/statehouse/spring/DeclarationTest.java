@@ -94,6 +94,11 @@ class DeclarationTest {
         public void pay(String id, String amount) {}
     }
 
+    static class TextAsNumber {
+        @Guarded(key = "#id", approval = "#amount > 500")
+        public void pay(String id, String amount) {}
+    }
+
     static class ObjectAsKey {
         @Guarded(key = "#order")
         public void pay(Order order) {}
@@ -401,6 +406,7 @@ class DeclarationTest {
                 Arguments.of(NoCondition.class, "must be true or false"),
                 Arguments.of(EnumAsText.class, "use name()"),
                 Arguments.of(AmountAsText.class, "orders numbers as text"),
+                Arguments.of(TextAsNumber.class, "convert the text"),
                 Arguments.of(Quotient.class, "rounds the quotient"),
                 Arguments.of(Product.class, "can overflow an int"),
                 Arguments.of(ObjectAsKey.class, "must be text"),

@@ -246,6 +246,14 @@ class GuardedMcpToolTest {
     }
 
     @Test
+    @ExtendWith(OutputCaptureExtension.class)
+    void warningNamesTheContextThatKeepsACallFromTheBackground(CapturedOutput output) {
+        Applications.with(TenantRefunds.class).run(other -> assertThat(other).hasNotFailed());
+
+        assertThat(output).contains("approved or crashed call", "an expression reads its parameter context");
+    }
+
+    @Test
     void tenantInTheKeyHasOwnApprovalAndResult() {
         Applications.with(TenantRefunds.class).run(other -> {
             ToolCallback tool = ToolCallbacks.from(other.getBean(TenantRefunds.class))[0];
