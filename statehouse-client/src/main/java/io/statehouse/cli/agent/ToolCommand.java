@@ -187,7 +187,10 @@ public final class ToolCommand {
         @Override
         public void run() throws IOException {
             if (hasSucceeded == hasFailed) {
-                throw new UsageError("specify --succeeded or --failed");
+                throw new UsageError("specify --succeeded or --failed"
+                        + (selection.isAll && !selection.isConfirmed
+                                ? "; without --yes, the calls are only listed"
+                                : ""));
             }
             if (hasSucceeded ? error != null : output != null) {
                 throw new UsageError("--output requires --succeeded, and --error requires --failed");
