@@ -1,5 +1,6 @@
 package io.statehouse.springai.runs;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,8 +22,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -71,6 +74,29 @@ class GuardedFunctionsTest {
             AssistantMessage message = model.call(prompt).getResults().get(0).getOutput();
             var metadata = ChatGenerationMetadata.builder().finishReason(message.hasToolCalls() ? reason : "stop");
             return new ChatResponse(List.of(new Generation(message, metadata.build())));
+        }
+
+        @Override
+        public Flux<ChatResponse> stream(Prompt prompt) {
+            return Flux.defer(() -> Flux.just(call(prompt)));
+        }
+    }
+
+    /** Plans a refund of the given order, beside a text with a secret, wherever another model plans a call. */
+    record Respelling(ChatModel model, AtomicReference<String> order) implements ChatModel {
+        @Override
+        public ChatOptions getOptions() {
+            return model.getOptions();
+        }
+
+        @Override
+        public ChatResponse call(Prompt prompt) {
+            ChatResponse response = model.call(prompt);
+            String arguments =
+                    Json.of(new Refund(requireNonNull(order.get()), 5)).text();
+            var call = new AssistantMessage.ToolCall(UUID.randomUUID().toString(), "function", "refund", arguments);
+            var plan = AssistantMessage.builder().content("a secret").toolCalls(List.of(call));
+            return response.hasToolCalls() ? new ChatResponse(List.of(new Generation(plan.build()))) : response;
         }
 
         @Override
@@ -171,7 +197,7 @@ class GuardedFunctionsTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void resumedRunThatSkipsItsDeclaredCallFails(boolean isStreamed) {
-        ChatClient chat = pausedAfterItsEffect(unlessPaid(declared()));
+        ChatClient chat = pausedAfterItsEffect(unlessPaid(declared(this::timeOut)));
 
         assertThatThrownBy(() -> say(chat, "refund A", StatehouseRuns.resume("s"), isStreamed))
                 .isInstanceOf(RunNotRestorableException.class)
@@ -187,7 +213,7 @@ class GuardedFunctionsTest {
     @Test
     void servedRunThatSkipsItsDeclaredCallDeliversNoAnswer() {
         List<ChatResponse> answers = new CopyOnWriteArrayList<>();
-        try (var worker = StatehouseRuns.serve(pausedAfterItsEffect(unlessPaid(declared())), recorder)) {
+        try (var worker = StatehouseRuns.serve(pausedAfterItsEffect(unlessPaid(declared(this::timeOut))), recorder)) {
             worker.onResult((run, answer) -> answers.add(answer)).start();
 
             RunInfo run = await().atMost(Duration.ofMinutes(1))
@@ -202,7 +228,7 @@ class GuardedFunctionsTest {
 
     @Test
     void resumedRunThatReachesItsDeclaredCallCompletes() {
-        ChatClient chat = pausedAfterItsEffect(declared());
+        ChatClient chat = pausedAfterItsEffect(declared(this::timeOut));
 
         assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), false)).isEqualTo("answer: refunded A");
         assertThat(payments).containsExactly("A");
@@ -214,6 +240,28 @@ class GuardedFunctionsTest {
                 pausedAfterItsEffect(unlessPaid(recorder.guard("refund", KEYED, String.class, this::timeOut)));
 
         assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), false)).isEqualTo("answer: nothing to refund");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void resumedRunWhoseModelPlansAnotherKeyAsksAPerson(boolean isStreamed) {
+        // A masked response is not replayed, so the model is asked again.
+        recorder = Recorder.builder(client, "support")
+                .mask(value -> Json.parse(value.text().replace("secret", "[hidden]")))
+                .build();
+        var order = new AtomicReference<>("A");
+        ChatClient chat = chat(new Respelling(model, order), recorder, declared(this::send));
+        model.fails.set(true);
+        assertThatThrownBy(() -> say(chat, "refund A", SESSION, isStreamed)).isInstanceOf(PlanningModel.Outage.class);
+        order.set("a");
+
+        assertThatThrownBy(() -> say(chat, "refund A", StatehouseRuns.resume("s"), isStreamed))
+                .isInstanceOf(RunPausedException.class);
+
+        assertThat(payments).containsExactly("A");
+        decide(true);
+        assertThat(say(chat, "refund A", StatehouseRuns.resume("s"), isStreamed))
+                .isEqualTo("answer: refunded a");
     }
 
     /** Returns a client whose run has paused with an unknown outcome, which a person has then found to be a success. */
@@ -229,10 +277,10 @@ class GuardedFunctionsTest {
     }
 
     /** Makes the call that the starter makes for a {@code @Guarded} method. */
-    private ThrowingFunction<Refund, String> declared() {
+    private ThrowingFunction<Refund, String> declared(Function<Refund, String> method) {
         return refund -> String.valueOf(recorder.call(
                         new DeclaredCall("refund", KEYED, Json.of(refund), Set.of(), Map.of(), true),
-                        approved -> Json.of(timeOut(refund)))
+                        approved -> Json.of(method.apply(refund)))
                 .toJava());
     }
 
