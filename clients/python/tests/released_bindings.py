@@ -30,15 +30,21 @@ for program in released_payer.PROGRAMS:
 """The program for a binding that has guards."""
 
 
-def run_with_released_binding(test: str, program: str, address: str, namespace: str) -> None:
-    """Imports every module of the binding beside the file `test`, and runs `program` with `address` and `namespace` set."""
+def run_with_released_binding(test: str, program: str, address: str, namespace: str, framework: str = "") -> None:
+    """Imports every module of the binding beside the file `test`, and runs `program` with `address` and `namespace` set.
+
+    `framework` is a requirement that replaces the pinned framework, for a binding whose version range excludes that.
+    """
     tests = Path(test).parent
     sources = tests.with_name("src").relative_to(ROOT)
     with tempfile.TemporaryDirectory(prefix="statehouse-test-") as home:
         archive = subprocess.check_output(["git", "archive", RELEASE, sources], cwd=ROOT)
         subprocess.run(["tar", "-x", "-C", home], input=archive, check=True)
         Path(home, "program.py").write_text(program, encoding="utf-8")
-        path = os.pathsep.join(map(str, (home / sources, ROOT / "clients/python/src", tests)))
+        packages = Path(home, "packages")
+        if framework:
+            _install(framework, packages)
+        path = os.pathsep.join(map(str, (home / sources, ROOT / "clients/python/src", tests, packages)))
         command = [sys.executable, __file__, home / sources, Path(home, "program.py"), address, namespace]
         subprocess.run(command, env={**os.environ, "PYTHONPATH": path}, check=True, timeout=TIMEOUT_SECONDS)
 
@@ -61,6 +67,12 @@ def pay_through_guarded_function(kind: type[Program], address: str, namespace: s
         bank.approve(invoice)
         assert (program.serve(1), bank.payments) == ([answer], due)
         assert (program.send(invoice), bank.payments) == (answer, due)
+
+
+def _install(requirement: str, target: Path) -> None:
+    uv = Path(sys.executable).with_name("uv")
+    options = ["--quiet", "--no-deps", f"--python={sys.executable}", f"--target={target}"]
+    subprocess.run([uv, "pip", "install", *options, requirement], env=os.environ | {"UV_SYSTEM_CERTS": "1"}, check=True)
 
 
 def _import_all(sources: Path) -> None:

@@ -7,8 +7,8 @@ from functools import cache
 from typing import Any
 
 from agents import FunctionTool, Handoff, ItemHelpers, Tool
-from agents._function_tool_arguments import prepare_strict_json_values
 from agents.function_schema import _build_function_schema
+from agents.tool import _prepare_strict_json_values  # type: ignore[attr-defined]
 from openai.types.responses import ResponseFunctionToolCall
 from pydantic import model_validator
 from statehouse.runs.binding import Json, ModelReply, call_part, media_part, provider_bill, text_part, tool_message
@@ -95,7 +95,7 @@ def validator_of(tool: FunctionTool) -> Callable[[Any], Any]:
 
     @cache
     def schema() -> Any:
-        validators = {"strict_values": model_validator(mode="before")(prepare_strict_json_values)}
+        validators = {"strict_values": model_validator(mode="before")(_prepare_strict_json_values)}
         return _build_function_schema(function, None, tool.name, None, False, False, validators=validators)
 
     return lambda arguments: schema().params_pydantic_model.model_validate(deepcopy(arguments))

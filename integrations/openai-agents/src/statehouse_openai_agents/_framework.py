@@ -3,7 +3,7 @@
 from statehouse.adapter import require_private_names
 
 PRIVATE_NAMES = {
-    ("openai-agents", ">=0.28,<0.31"): {
+    ("openai-agents", ">=0.28,<0.33"): {
         "agents": [
             "FunctionTool._agent_instance",
             "FunctionTool._mcp_server_ref",
@@ -18,11 +18,11 @@ PRIVATE_NAMES = {
             "RunState._model_responses",
             "RunState._original_input",
         ],
-        "agents._function_tool_arguments": ["prepare_strict_json_values"],
         "agents.agent_tool_state": ["get_agent_tool_state_scope", "peek_agent_tool_run_result"],
         "agents.function_schema": ["_build_function_schema"],
         "agents.memory.session": ["_CompactionSnapshot"],
         "agents.models.chatcmpl_stream_handler": ["ChatCmplStreamHandler.handle_stream"],
+        "agents.tool": ["_prepare_strict_json_values"],
     }
 }
 
