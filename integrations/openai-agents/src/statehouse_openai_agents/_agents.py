@@ -2,7 +2,7 @@
 
 import copy
 import weakref
-from collections.abc import Iterator
+from collections.abc import Iterator, Sequence
 from typing import Any
 
 from agents import (
@@ -23,6 +23,7 @@ from statehouse.runs._base import BaseRecorder
 from statehouse.runs.binding import current_rerun, enclosing_session
 
 from ._active import ACTIVE
+from ._lazy import known_tools, replace_tools
 from ._models import recorded_model
 from ._tools import ToolInvocation, recorded_tool
 
@@ -46,7 +47,7 @@ class Copies:
             return self._copies[id(agent)]
         # `Agent.clone` calls the constructor, which a subclass may have replaced.
         clone = self._copies[id(agent)] = copy.copy(agent)
-        clone.tools = self._tools(agent.tools)
+        replace_tools(clone, self._replaced)
         if isinstance(agent.model, Model):
             clone.model = recorded_model(agent.model, self._recorder)
         clone.handoffs = [self.wrap(one) if isinstance(one, Agent) else self._handoff(one) for one in agent.handoffs]
@@ -59,13 +60,13 @@ class Copies:
                 if check := run.check_guards:
                     run.check_guards = None
                     await check(context)
-            return self._tools(await list_mcp_tools(context))
+            return [*map(self._replaced, await list_mcp_tools(context))]
 
         vars(clone).update({_ORIGINAL: agent, RUNNER: self._recorder, "get_mcp_tools": get_mcp_tools})
         return clone
 
-    def _tools(self, tools: list[Tool]) -> list[Tool]:
-        return [self._tool(tool) if isinstance(tool, FunctionTool) else tool for tool in tools]
+    def _replaced(self, tool: Tool) -> Tool:
+        return self._tool(tool) if isinstance(tool, FunctionTool) else tool
 
     def _tool(self, tool: FunctionTool) -> FunctionTool:
         return recorded_tool(tool, self._recorder, ToolInvocation)
@@ -78,6 +79,9 @@ class Copies:
         wrapped.on_invoke_handoff = invoke
         if target := _target(handoff):
             wrapped._agent_ref = weakref.ref(self.wrap(target))
+        if targets := _declared_targets(handoff):
+            # A restored state continues with one of these, without invoking the handoff.
+            wrapped.target_agents = [*map(self.wrap, targets)]
         return wrapped
 
 
@@ -101,7 +105,7 @@ def find_agent(root: Agent[Any], name: str | None) -> Agent[Any]:
 
 def require_rerunnable(agent: Agent[Any]) -> None:
     """During a rerun, refuses the tools that it could not withhold."""
-    for tool in agent.tools:
+    for tool in known_tools(agent):
         if isinstance(tool, _LOCAL_TOOLS) and current_rerun():
             raise GuardError(f"a rerun would run {tool.name} again, because it is not a function tool")
 
@@ -111,12 +115,23 @@ def _target(handoff: Agent[Any] | Handoff[Any, Any]) -> Agent[Any] | None:
     return target if isinstance(target, Agent) else None
 
 
+def _declared_targets(handoff: Agent[Any] | Handoff[Any, Any]) -> Sequence[Agent[Any]]:
+    """Returns the possible destinations of a custom handoff, which SDK 0.32 lets it declare."""
+    return getattr(handoff, "target_agents", ())
+
+
+def subagents_of(tools: list[Tool]) -> list[Agent[Any]]:
+    """Returns the agents behind the tools that `Agent.as_tool` made."""
+    return [agent for tool in tools if isinstance(agent := getattr(tool, "_agent_instance", None), Agent)]
+
+
 def reachable(agent: Agent[Any], with_tools: bool) -> Iterator[Agent[Any]]:
     """Yields an agent and those to which it can hand off, and optionally those that it uses as tools."""
     found = [agent]
     for one in found:
         yield one
-        subagents = [getattr(tool, "_agent_instance", None) for tool in one.tools] if with_tools else []
-        for other in [*map(_target, one.handoffs), *subagents]:
+        subagents = subagents_of(known_tools(one)) if with_tools else []
+        declared = [target for handoff in one.handoffs for target in _declared_targets(handoff)]
+        for other in [*map(_target, one.handoffs), *declared, *subagents]:
             if isinstance(other, Agent) and not any(other is known for known in found):
                 found.append(other)

@@ -1,16 +1,26 @@
 """The recorder class of this binding. Importing this module installs the patches."""
 
 from dataclasses import replace
-from functools import cached_property
+from functools import cached_property, partial
 from typing import Any
 
-from agents import Agent, FunctionTool, RunContextWrapper, RunResult, RunResultStreaming
+from agents import Agent, FunctionTool, RunContextWrapper, RunResult, RunResultStreaming, Tool
 from statehouse.runs import GuardError, Recorder
 from statehouse.runs.binding import Declaration, EntryPoint
 
 from .. import _patches
 from .._active import GuardCheck
-from .._agents import RUNNER, Copies, is_wrapped, original_of, reachable, require_rerunnable, starting_agents
+from .._agents import (
+    RUNNER,
+    Copies,
+    is_wrapped,
+    original_of,
+    reachable,
+    require_rerunnable,
+    starting_agents,
+    subagents_of,
+)
+from .._lazy import is_lazy, known_tools, loaded_tools
 from .._runner import BaseRunner, Invocation
 from .._start import Starter
 from .._unrecorded import decide_with
@@ -43,27 +53,33 @@ class StatehouseRunner(BaseRunner, Recorder):
         return _GuardedCopies(self)
 
     def _check_setup(self, root: Agent[Any]) -> GuardCheck | None:
-        """Also refuses a setup in which a guard would not apply. Only a run can list MCP tools."""
+        """Also refuses a setup in which a guard would not apply. Only a run can list MCP tools and lazy tools."""
         require_nested_guards(self)
         agents = list(reachable(root, with_tools=True))
         for one in agents:
-            self._require_interceptable(one)
+            self._require_interceptable(one, known_tools(one))
             require_rerunnable(one)
-        names = [tool.name for one in agents for tool in one.tools if isinstance(tool, FunctionTool)]
-
-        async def check_guards(context: RunContextWrapper[Any]) -> None:
-            listed = [await original_of(one).get_mcp_tools(context) for one in agents if one.mcp_servers]
-            self.require_tools([*names, *(tool.name for tools in listed for tool in tools)])
-
-        if self.guards and any(one.mcp_servers for one in agents):
-            return check_guards
+        if self.guards and any(map(_discovers_tools, agents)):
+            return partial(self._check_discovered, agents)
+        names = [tool.name for one in agents for tool in known_tools(one) if isinstance(tool, FunctionTool)]
         self.require_tools(names, "Hosted tools cannot be guarded")
         return None
 
-    def _require_interceptable(self, agent: Agent[Any]) -> None:
+    async def _check_discovered(self, agents: list[Agent[Any]], context: RunContextWrapper[Any]) -> None:
+        found, names = list(agents), list[str]()
+        for one in found:
+            tools = await loaded_tools(one)
+            self._require_interceptable(one, tools)
+            listed = await original_of(one).get_mcp_tools(context) if _discovers_tools(one) else []
+            names += [tool.name for tool in (*tools, *listed) if isinstance(tool, FunctionTool)]
+            for subagent in subagents_of(tools):
+                found += [new for new in reachable(subagent, with_tools=True) if all(new is not old for old in found)]
+        self.require_tools(names)
+
+    def _require_interceptable(self, agent: Agent[Any], tools: list[Tool]) -> None:
         if not is_wrapped(agent) and self.guards:
             raise GuardError(f"guards would not apply to {agent.name}; use runner.wrap(agent).as_tool(...)")
-        for tool in agent.tools:
+        for tool in tools:
             if tool.name in self.guards and tool.name not in getattr(getattr(agent, RUNNER), "guards", ()):
                 raise GuardError(
                     f"{agent.name} was wrapped by a runner that has no guard for {tool.name}; "
@@ -71,6 +87,11 @@ class StatehouseRunner(BaseRunner, Recorder):
                 )
             if not isinstance(tool, FunctionTool) and tool.name in self.guards:
                 raise GuardError(f"{tool.name} is a {type(tool).__name__}; only function tools can be guarded")
+
+
+def _discovers_tools(agent: Agent[Any]) -> bool:
+    """Whether an agent may gain tools during a run. Since SDK 0.32, a plugin can supply MCP servers."""
+    return is_lazy(agent) or bool(agent.mcp_servers or getattr(agent, "plugins", None))
 
 
 class _GuardedCopies(Copies):
