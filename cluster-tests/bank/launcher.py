@@ -27,6 +27,8 @@ _OFFLINE = {
     "PYDANTIC_AI_NO_BANNER": "1",
     "DO_NOT_TRACK": "1",
 }
+_RELEASED_FRAMEWORKS = ("openai-agents",)
+"""The frameworks whose current pin the last release's bindings do not accept."""
 _FOREIGN_PREFIXES = ("STATEHOUSE_", "OPENAI_", "LANGSMITH_", "LANGCHAIN_")
 _LOW_PRIORITY = ("nice", "-n", "10")
 """At equal priority, dozens of busy workers leave a restarted node too little CPU time to catch up with the leader."""
@@ -56,6 +58,8 @@ class Launcher:
         ]:
             subprocess.run(["node", HOME / "js" / "bundle.mjs", sources, self._bundles, *bundles], check=True)
         path = [HOME.parent, *(sources / package / "src" for package in _PYTHON_PACKAGES)]
+        if clients == "released":
+            path.append(_released_frameworks(sources))
         modules = sorted({binding.module for binding in bindings if binding.language == "python"})
         self._fork_server = subprocess.Popen(
             [*_LOW_PRIORITY, sys.executable, "-m", "bank.workers.fork_server", *modules],
@@ -106,3 +110,14 @@ def _java(main: str) -> list[str]:
 
 def _released_sources() -> Path:
     return Path(subprocess.check_output([ROOT / "scripts" / "build-release"], text=True).strip())
+
+
+def _released_frameworks(sources: Path) -> Path:
+    """Installs those frameworks in the versions that the release pins, and returns their directory."""
+    target = sources / "frameworks"
+    uv = Path(sys.executable).with_name("uv")
+    pins = sources / "clients" / "python" / "constraints.txt"
+    options = ["--quiet", "--no-deps", f"--python={sys.executable}", f"--target={target}", f"--constraint={pins}"]
+    command = [str(uv), "pip", "install", *options, *_RELEASED_FRAMEWORKS]
+    subprocess.run(command, env=os.environ | {"UV_SYSTEM_CERTS": "1"}, check=True)
+    return target
