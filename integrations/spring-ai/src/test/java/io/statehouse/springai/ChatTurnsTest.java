@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -73,7 +74,7 @@ class ChatTurnsTest {
         Recorder recorder = recorder(client, OnMessage.QUEUE);
         ChatClient chat = chat(recorder);
         List<String> sessions = List.of("a", "b", "c", "d");
-        List<CompletableFuture<String>> answers = new ArrayList<>();
+        List<CompletableFuture<@Nullable String>> answers = new ArrayList<>();
         sessions.forEach(session -> answers.add(stream(chat, session, "pay A 5")));
         await().atMost(DEADLINE).until(() -> recorder.runs(Status.RUNNING).size() == sessions.size());
 
@@ -179,7 +180,7 @@ class ChatTurnsTest {
         return answer;
     }
 
-    private static CompletableFuture<String> stream(ChatClient chat, String session, String text) {
+    private static CompletableFuture<@Nullable String> stream(ChatClient chat, String session, String text) {
         return chat.prompt(text).advisors(StatehouseRuns.session(session)).stream()
                 .content()
                 .collect(Collectors.joining())
