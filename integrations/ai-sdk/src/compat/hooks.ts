@@ -1,6 +1,6 @@
 /** Adds guards by name and inferred runs to the hooks of a conversation. */
 
-import type { ToolApprovalStatus, ToolSet } from "ai";
+import type { ModelMessage, ToolApprovalStatus, ToolSet } from "ai";
 import {
   type Declaration,
   GuardError,
@@ -17,7 +17,10 @@ import { invocationsOf } from "../lifecycle.js";
 import type { Wrapped } from "../serve.js";
 import { followAllCalls, protect } from "./tools.js";
 
-export type Approve = (input: unknown, options: { toolCallId: string }) => Promise<ToolApprovalStatus>;
+export type Approve = (
+  input: unknown,
+  options: { toolCallId: string; messages?: readonly ModelMessage[] | undefined },
+) => Promise<ToolApprovalStatus>;
 
 /** Stands for the calls whose start and end the SDK does not report. Its own scope stays unused. */
 class InferredInvocation extends Invocation {
@@ -49,7 +52,7 @@ export class NamedGuardHooks extends Hooks {
       protect(name, tool);
     }
     const approve = (name: string): Approve => {
-      return (input, { toolCallId }) => this.approval(name, input, toolCallId);
+      return (input, { toolCallId, messages }) => this.approval(name, input, toolCallId, messages);
     };
     return { ...super.wrap(model, tools), toolApproval: Object.fromEntries(approved.map((name) => [name, approve(name)])) };
   }
@@ -69,12 +72,21 @@ export class NamedGuardHooks extends Hooks {
   }
 
   /** Returns the SDK's request for a pause while the call's approval is pending in the store. */
-  private async approval(name: string, input: unknown, id: string): Promise<"user-approval" | undefined> {
+  private async approval(
+    name: string,
+    input: unknown,
+    id: string,
+    messages: readonly ModelMessage[] | undefined,
+  ): Promise<"user-approval" | undefined> {
     const invocation = this.options.scope ? (this.latest ?? this.inferred) : this.planner(id, name, input);
     if (invocation !== undefined) {
       invocation.unchecked.delete(id);
       const planned = this.toolCall(invocation, name, input, id) as ToolCall;
       return (await planned.pendingApproval()) && "user-approval";
+    }
+    if (messages !== undefined && !messages.some((message) => hasCall(message, id))) {
+      // An aborted stream still asks about its last plan. Acquiring its run would leave that paused for nothing.
+      return undefined;
     }
     // The call comes from the application's messages. If the SDK runs it, that step continues the run.
     const scope = new RunScope({ ...this.options, session: this.session });
@@ -89,4 +101,8 @@ export class NamedGuardHooks extends Hooks {
     // Some providers give the calls of concurrent responses the same id.
     return planners.find((one) => isPartOf(one.sent(id, name, input), input)) ?? planners[0] ?? own.at(-1);
   }
+}
+
+function hasCall({ content }: ModelMessage, id: string): boolean {
+  return typeof content !== "string" && content.some((part) => part.type === "tool-call" && part.toolCallId === id);
 }

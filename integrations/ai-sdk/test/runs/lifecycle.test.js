@@ -89,6 +89,25 @@ for (const isStream of [false, true]) {
   });
 }
 
+test("the approval check of an aborted stream does not reopen its run", async () => {
+  const { house } = await setUp({ guards: { pay: { approval: () => false } } });
+  const [stop, checked] = [new AbortController(), Promise.withResolvers()];
+  const agent = house.wrap({ session: "s", model: calling("pay"), tools: { pay: simple(() => "paid") } });
+  const pay = async (input, options) => {
+    stop.abort();
+    await until(async () => (await statuses(house))[0] === "failed");
+    const status = agent.toolApproval.pay(input, options);
+    checked.resolve(status);
+    return status;
+  };
+  await streamText({ ...agent, ...LOOP, prompt: "A", toolApproval: { pay }, abortSignal: stop.signal }).consumeStream();
+  await checked.promise;
+  assert.deepEqual(
+    (await house.runs("s")).map(({ status, attempt }) => [status, attempt]),
+    [["failed", 1]],
+  );
+});
+
 test("a run that was idle for a lease period is released, and acquired again by its next step", async () => {
   const { house } = await setUp({ guards: { pay: {} }, leaseMs: 200 });
   const prepareStep = ({ stepNumber }) =>
