@@ -104,7 +104,8 @@ def lose_volumes(release: Release, *pods: str) -> None:
 
     before = volumes()
     release.kubectl("delete", "pvc", *(f"data-{pod}" for pod in pods), "--wait=false")
-    release.kubectl("delete", "pod", *pods, "--grace-period=1")
+    # kubectl can miss a deletion, and then waits forever for the new pod of that name.
+    release.kubectl("delete", "pod", *pods, "--grace-period=1", "--wait=false")
     wait_for("new volumes", lambda: len(volumes() - before) == len(pods))
 
 
