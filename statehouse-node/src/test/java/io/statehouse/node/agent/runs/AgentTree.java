@@ -156,7 +156,7 @@ final class AgentTree {
             for (int done = 0, first = random.nextInt(2); done < calls.size(); done++) {
                 maybe(Fault.CRASH, () -> {});
                 int at = (first + done) % calls.size();
-                carryOut(calls.get(at), parallel.get(at), depth);
+                carryOut(calls.get(at), parallel.get(at), parallel, depth);
             }
             maybe(Fault.CRASH, () -> {});
             maybe(Fault.RESEND, () -> {});
@@ -215,9 +215,9 @@ final class AgentTree {
         return planned;
     }
 
-    private void carryOut(Call call, Intent intent, int depth) {
+    private void carryOut(Call call, Intent intent, List<Intent> parallel, int depth) {
         if (intent.task.isEmpty()) {
-            pay(call, intent);
+            pay(call, intent, parallel);
             return;
         }
         worker.enter(call);
@@ -235,10 +235,10 @@ final class AgentTree {
         }
     }
 
-    private void pay(Call call, Intent intent) {
+    private void pay(Call call, Intent intent, List<Intent> parallel) {
         DocumentBuilder verdict = worker.begin(call);
         if (RunFixture.verdict(verdict).equals("pause")) {
-            answer(verdict.text("id"), intent);
+            answer(verdict.text("id"), intent, parallel);
             verdict = worker.begin(call);
         }
         String key = verdict.text("key");
@@ -255,14 +255,18 @@ final class AgentTree {
     }
 
     /** The person knows the truth, but can only choose among the calls that the question lists. */
-    private void answer(String approval, Intent intent) {
+    private void answer(String approval, Intent intent, List<Intent> parallel) {
         questions++;
         List<String> listed = RunFixture.texts(RunFixture.items(node.approval(approval), "earlier"), "key");
         trace.add("asked "
                 + listed.stream()
                         .map(key -> key.substring(key.lastIndexOf('-') + 1))
                         .toList());
-        Stream.of(intent.id, 0)
+        // The server may keep this intent's payment for an equal call that has yet to start, and list that call's
+        // instead.
+        Stream<Integer> swapped =
+                intents.containsValue(intent.id) ? parallel.stream().map(Intent::id) : Stream.empty();
+        Stream.concat(Stream.of(intent.id, 0), swapped)
                 .flatMap(id -> listed.stream()
                         .filter(key -> id.equals(intents.get(key)) && intent.text.equals(payees.get(key))))
                 .findFirst()
