@@ -8,6 +8,8 @@ import io.statehouse.proto.agent.RunLifecycleContract.RunStatus;
 import io.statehouse.proto.agent.ToolContract.ToolStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -236,9 +238,21 @@ final class Kinship {
                         .anyMatch(one -> one.respondedAt > 0
                                 && earlier().hasResultBefore(one)
                                 && one.asked.run().equals(step.run()));
-        return isReceived && !isEqual && !plan().input().equals(earlier().plan.input())
-                ? Standing.SEPARATE
-                : Standing.ORPHANED;
+        return isReceived && !isEqual && !isSameConversation() ? Standing.SEPARATE : Standing.ORPHANED;
+    }
+
+    /** A summary replaces a plan's input, so the requests with which both runs began count too. */
+    private boolean isSameConversation() {
+        Optional<Set<String>> began = firstInput(step.run());
+        return plan().input().equals(earlier().plan.input())
+                || (began.isPresent() && began.equals(firstInput(outline.now().run())));
+    }
+
+    private Optional<Set<String>> firstInput(String run) {
+        return outline.inside(null).plans().stream()
+                .filter(one -> one.isRecorded() && one.asked.run().equals(run))
+                .findFirst()
+                .map(Plan::input);
     }
 
     /** Returns whether both were planned from the same messages, as were the calls that enclose them. */

@@ -113,6 +113,22 @@ class UnkeyedCallsTest extends RunFixture {
     }
 
     @Test
+    void resentMessageAsksAboutAPaymentThatFollowedASummary() {
+        RecordingWorker first = RecordingWorker.start(this, "s");
+        String summary = RecordingWorker.user("a summary");
+        first.ask("", List.of(PAY));
+        Call paid = pay(first, "t1", "rent", PAY, summary);
+        first.respond(first.ask("", List.of(PAY, summary, said(paid), paid.result("paid"))), "", List.of());
+        first.attempt.release("failed");
+        RecordingWorker resent = RecordingWorker.start(this, "s");
+        resent.ask("", List.of(PAY));
+
+        Call reworded = plan(resent, "t2", "the rent", PAY, RecordingWorker.user("another summary"));
+
+        assertThat(verdict(resent.begin(reworded))).isEqualTo("pause");
+    }
+
+    @Test
     void effectOfAnotherUserIsNeitherAdoptedNorShown() {
         RecordingWorker ada = RecordingWorker.start(this, "s", user("ada"));
         pay(ada, "t1", "rent", PAY);
