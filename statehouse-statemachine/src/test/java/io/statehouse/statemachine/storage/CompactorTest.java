@@ -54,9 +54,10 @@ class CompactorTest {
             int row = i;
             write(unit -> unit.put(Table.JOURNAL, key(row), SMALL));
             store.flush();
-        }
-        while (store.statistics().levelZeroFiles() >= 8) {
-            Thread.onSpinWait();
+            // RocksDB moves eight files down unchanged, but merges level 0 itself if ten accumulate before it does.
+            while (store.statistics().levelZeroFiles() >= 8) {
+                Thread.onSpinWait();
+            }
         }
         reopen();
         assertThat(store.statistics().files()).isEqualTo(flushes);
