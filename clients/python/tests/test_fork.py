@@ -1,5 +1,6 @@
 """Workers that are forked from a preloaded parent."""
 
+import os
 import subprocess
 import sys
 
@@ -24,6 +25,24 @@ worker.join(50)
 worker.kill()
 """
 
+FORKS_AFTER_CLOSE = """
+import os, signal, sys, time
+from statehouse import Client
+
+def read():
+    with Client(sys.argv[1], namespace=sys.argv[2]) as db:
+        db.get("ada", "plan")
+
+for number in range(500):
+    read()
+    time.sleep(number % 20 / 10_000)
+    if not (worker := os.fork()):
+        signal.alarm(60)
+        read()
+        os._exit(0)
+    assert os.waitpid(worker, 0)[1] == 0, f"worker {number} hung"
+"""
+
 
 @pytest.mark.parametrize(
     ("parent", "expected"),
@@ -40,3 +59,11 @@ def test_a_forked_asyncio_worker_works_or_names_the_remedy(
     run = subprocess.run(command, capture_output=True, text=True, timeout=120, check=False)
 
     assert expected in run.stdout + run.stderr
+
+
+@pytest.mark.long
+def test_a_fork_right_after_the_last_client_is_closed_does_not_hang(address: str, namespace: str) -> None:
+    environment = {**os.environ, "GRPC_ENABLE_FORK_SUPPORT": "true", "GRPC_POLL_STRATEGY": "poll"}
+    command = [sys.executable, "-c", FORKS_AFTER_CLOSE, address, namespace]
+
+    subprocess.run(command, env=environment, check=True, timeout=300)

@@ -111,6 +111,7 @@ class Connections:
 
     def _channel(self, address: str) -> grpc.Channel:
         _cooperate_with_gevent(_fork.epoch())
+        _keep_grpc_initialized(_fork.epoch())
         with self._lock:
             if address not in self._channels:
                 options = channel_options(address, self._try_timeout)
@@ -136,6 +137,15 @@ def _cooperate_with_gevent(epoch: object) -> None:
     monkey = sys.modules.get("gevent.monkey")
     if monkey is not None and monkey.is_module_patched("threading"):
         import_module("grpc.experimental.gevent").init_gevent()
+
+
+@cache
+def _keep_grpc_initialized(epoch: object) -> grpc.Channel:
+    """Holds a channel that never connects, once per epoch.
+
+    gRPC shuts down in a background thread after its last channel is freed. A fork during that shutdown hangs the child.
+    """
+    return grpc.insecure_channel("localhost:0")
 
 
 def _streamed(exchange: Exchange, timeout: float) -> Any | None:
