@@ -1,6 +1,7 @@
 """A plain loop that pays through an MCP server. Each worker has an instance, which the official client calls in memory."""
 
 import asyncio
+from collections import defaultdict
 from functools import wraps
 from typing import Any
 
@@ -21,6 +22,9 @@ from .wrappers import Function, wrapped
 
 _REPEAT_SECONDS = 0.5
 
+_in_flight: defaultdict[str, set[asyncio.Future[None]]] = defaultdict(set)
+"""The remote calls of each job."""
+
 
 def build(shop: Shop) -> Support:
     """Returns a loop whose payments are guarded only in the server."""
@@ -32,7 +36,7 @@ def build(shop: Shop) -> Support:
             # The scenario's users share orders, also with those of the other bindings.
             guard = house.mcp_guard(shared_key=True, wait=0, **shop.guard_options(house, tool.__name__))
             server.tool()(guard(tool))
-            tool = wrapped(_remote(shop, server, tool), shop.program.wrapper, shop.program.concurrency)
+            tool = _failing_last(wrapped(_remote(shop, server, tool), shop.program.wrapper, shop.program.concurrency))
         tools.append(tool)
     return looping(shop, house, billing, tools)
 
@@ -55,6 +59,30 @@ def _remote(shop: Shop, server: Any, tool: Function) -> Function:
             if id := await asyncio.to_thread(_awaited, shop, facts, business_keys(tool.__name__, arguments["order"])):
                 raise RunPaused(Pause(facts["reason"], id, "statehouse-call/", tool.__name__, arguments))
             await asyncio.sleep(_REPEAT_SECONDS)
+
+    return call
+
+
+def _failing_last(tool: Function) -> Function:
+    """Returns a function that delays its exception until the job's parallel calls have ended.
+
+    The exception ends the job, whose run does not wait for remote calls. The bank would then refuse their payments.
+    """
+
+    @wraps(tool)
+    async def call(**arguments: Any) -> Any:
+        calls, ended = _in_flight[JOB.get().id], asyncio.Future[None]()
+        calls.add(ended)
+        try:
+            try:
+                return await tool(**arguments)
+            finally:
+                calls.remove(ended)
+                ended.set_result(None)
+        except Exception:
+            while calls:
+                await asyncio.wait(calls)
+            raise
 
     return call
 
