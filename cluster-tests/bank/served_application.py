@@ -77,23 +77,32 @@ class ServedApplication(Application):
     def _name(self, run: Record) -> Record:
         return {"session_id": self._session, "id": run["id"]}
 
-    def _jobs(self) -> set[str]:
+    def _jobs(self) -> dict[str, Record]:
         return {
-            job["job"] for job in self._log.of("job") if (job["session"], job["turn"]) == (self._session, self._number)
+            job["job"]: job
+            for job in self._log.of("job")
+            if (job["session"], job["turn"]) == (self._session, self._number)
         }
 
     def _is_busy(self) -> bool:
-        return not self._jobs().isdisjoint(self._fleet.jobs)
+        return not self._jobs().keys().isdisjoint(self._fleet.jobs)
 
     def _results(self) -> list[Record]:
         jobs = self._jobs()
         return [result for result in self._log.of("result") if result["job"] in jobs]
 
+    def _was_served_last(self, results: list[Record]) -> bool:
+        """A duplicate of the message can also take the run over, and crash before it responds."""
+        jobs = self._jobs()
+        served = [job["at"] for job in jobs.values() if job["kind"] == "served"]
+        crashes = [one["at"] for one in results if (jobs[one["job"]]["kind"], one["status"]) == ("send", "crashed")]
+        return bool(served) and all(at < max(served) for at in crashes)
+
     async def _answer(self, run: Record, results: list[Record]) -> End:
-        """A served attempt must deliver its answer. If the first attempt lost it, the user reconnects."""
+        """A served attempt must deliver its answer. If a request lost it, the user reconnects."""
         if answers := [result["text"] for result in results if result["status"] == "answered"]:
             return End("answered", answers[-1])
-        if run["attempt"] > 1:
+        if run["attempt"] > 1 and self._was_served_last(results):
             return End("stuck", "its run has completed, but no callback got the answer")
         progress = await self._store.db.query(
             "runs.follow", self._name(run) | {"after": await self._store.last_sequence(self._session)}
