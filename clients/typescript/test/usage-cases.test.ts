@@ -43,6 +43,12 @@ test("cached audio needs no breakdown", async () => {
   assert.equal(await listPrice("gemini-3-flash-preview", usage), 0.00054);
 });
 
+test("fast mode is not priced at the standard rates", async () => {
+  const usage = { input: 1000, output: 200 };
+  assert.equal(await listPrice("claude-haiku-4-5", usage), 0.002);
+  assert.equal(await listPrice("claude-haiku-4-5", { ...usage, speed: "fast" }), undefined);
+});
+
 test("malformed usage is unknown", async () => {
   for (const junk of [null, "many", -1, Number.NaN, true, [null], {}]) {
     const usage = providerUsage({ usage: { input_tokens: junk, total_tokens: junk, cost: junk, iterations: junk } });
