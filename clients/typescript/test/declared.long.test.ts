@@ -276,9 +276,17 @@ test("entry: duplicates wait for an original in their own process without pollin
     return fetch(url, init);
   };
   const house = new Recorder(await client({ fetch: counting }), "payables");
-  const slow = house.guard({ name: "slow", key: oncePerRun }, () => sleep(3500, "done"));
+  let begin = (): void => undefined;
+  const begun = new Promise<void>((resolve) => {
+    begin = resolve;
+  });
+  const slow = house.guard({ name: "slow", key: oncePerRun }, () => {
+    begin();
+    return sleep(3500, "done");
+  });
   const ask = house.entry("ask", () => slow({})).withOptions({ runId: "r" });
-  assert.deepEqual([await Promise.all([ask(), ask()]), acquisitions], [["done", "done"], 3]);
+  // A duplicate whose response overtakes the original's finds no owner in the process yet, and polls once.
+  assert.deepEqual([await Promise.all([ask(), begun.then(() => ask())]), acquisitions], [["done", "done"], 3]);
 });
 
 test("guard: a rerun returns the recorded result, and refuses a call that has lost its context", async () => {
