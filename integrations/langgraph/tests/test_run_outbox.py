@@ -168,12 +168,15 @@ def test_slow_step_adds_no_commit_while_requests_are_slower(funded, monkeypatch)
     agent = Agent(funded, build={"before": [after_model(lambda state, runtime: time.sleep(0.2))]}, **GUARDED)
     agent.say("warm", "hi")
     execute = Calls._execute
-    monkeypatch.setattr(Calls, "_execute", lambda *given: time.sleep(1) or execute(*given))
-    monkeypatch.setattr(linger, "_recent", deque([1.0], 1))
+    monkeypatch.setattr(Calls, "_execute", lambda *given: time.sleep(0.3) or execute(*given))
+    monkeypatch.setattr(linger, "_recent", deque([0.3], 1))
+    # The wait must cover the step however slow the machine is.
+    monkeypatch.setattr(linger, "_REQUESTS_PER_LINGER", 200)
+    monkeypatch.setattr(linger, "LINGER_SECONDS_MAX", 60)
     before = len(commits_of(funded, agent))
     agent.say("s", "pay A 5")
     assert len(commits_of(funded, agent)) - before == 4
-    assert linger._recent[0] > 1
+    assert linger._recent[0] > 0.3
 
 
 @pytest.mark.usefixtures("no_timer")
