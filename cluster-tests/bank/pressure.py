@@ -11,6 +11,7 @@ from .logs import Log
 from .terms import LEASE_SECONDS
 
 _SECONDS = 2 * LEASE_SECONDS
+_PERIODS_MAX = 5
 _OPERATIONS_PER_SECOND = 200
 _IMPORTERS = 4
 _IMPORT_KEYS = 50
@@ -24,10 +25,18 @@ async def exhaust_quota(cluster: Cluster, db: AsyncClient, namespace: str, log: 
     importer = AsyncClient(cluster.addresses, namespace=namespace, token="", tls=False, timeout=_IMPORT_TIMEOUT_SECONDS)
     await db.admin.set_quota(namespace, operations_per_second_max=_OPERATIONS_PER_SECOND)
     async with importer:
-        end = time.monotonic() + _SECONDS
-        refusals = await asyncio.gather(*(_import(importer, end) for _ in range(_IMPORTERS)))
+        refusals = await import_until_refused(importer, _SECONDS)
     await db.admin.set_quota(namespace)
-    log.add("quota", refusals=sum(refusals))
+    log.add("quota", refusals=refusals)
+
+
+async def import_until_refused(db: AsyncClient, period_seconds: float) -> int:
+    """Returns the number of refusals. On a slow machine, every commit of a period may time out without one."""
+    for _ in range(_PERIODS_MAX):
+        end = time.monotonic() + period_seconds
+        if refusals := sum(await asyncio.gather(*(_import(db, end) for _ in range(_IMPORTERS)))):
+            return refusals
+    return 0
 
 
 async def _import(db: AsyncClient, end: float) -> int:
