@@ -1,5 +1,6 @@
 package io.statehouse.node.agent.guard;
 
+import io.statehouse.node.agent.method.Defaults;
 import io.statehouse.node.agent.method.ToolCallKey;
 import io.statehouse.node.agent.run.RunOrigin;
 import io.statehouse.node.agent.session.SessionChange;
@@ -54,11 +55,20 @@ final class BlockingOutcome {
         StoredRun other =
                 StoredRun.find(change.view(), change.keys(), claimant.claimant().id());
         return request.arguments().types() != null
+                && !isForOtherAccount(claimant)
                 && !record.isErased()
                 && !FunctionIds.isRival(record.guard(), request)
                 && CallOwner.of(request.call().agent(), run.user()).maySee(record, change)
                 && other != null
                 && RunOrigin.of(change, other).equals(RunOrigin.of(change, run));
+    }
+
+    /** Within one run, another key for equal arguments shows that the function reads something else, such as a tenant. */
+    private boolean isForOtherAccount(GuardedCall claimant) {
+        return Defaults.isTrue(request.policy().isStrict())
+                && claimant.run().equals(run.id())
+                && claimant.hasOtherKeyThan(request)
+                && claimant.arguments().given().equals(request.arguments().given());
     }
 
     private Verdict pause(ToolRecord record) {

@@ -157,7 +157,17 @@ final class CallFinder {
     }
 
     private boolean isEqual(GuardedCall call) {
-        return call.arguments().given().equals(request.arguments().given()) && owner.maySee(call.owner(), true);
+        return call.arguments().given().equals(request.arguments().given())
+                && owner.maySee(call.owner(), true)
+                && !isLeftToReplayCheck(call);
+    }
+
+    /** Another key may be another tenant's, or a deployment's name for the same call. Only a person can tell. */
+    private boolean isLeftToReplayCheck(GuardedCall call) {
+        return request.plan() == null
+                && call.hasOtherKeyThan(request)
+                && call.run().equals(run.id())
+                && ReplayCheck.asksAbout(call, request);
     }
 
     private boolean hasSamePlan(GuardedCall call) {

@@ -56,6 +56,18 @@ final class ReplayCheck {
         }
     }
 
+    /** Returns whether a person is asked before the request's new call is executed, while an earlier call's effect is unmet. */
+    static boolean asksAbout(GuardedCall earlier, BeginGuard request) {
+        return isStrict(request) && request.replay() != null && earlier.replay().isOwn() && concerns(earlier, request);
+    }
+
+    /** The entry function's calls concern all of the run, and those of a task only that task. */
+    private static boolean concerns(GuardedCall earlier, BeginGuard request) {
+        String task = earlier.replay().task();
+        return task == null
+                || task.equals(Objects.requireNonNull(request.replay()).task());
+    }
+
     /** Returns the verdict that defers a call which is about to be claimed or repeats its refusal, or null if it may go on. */
     @Nullable
     Verdict check(String ledgerKey) {
@@ -89,13 +101,13 @@ final class ReplayCheck {
             }
         }
         ReplayState state = call.replay();
-        call.setReplay(missed.isEmpty() ? state.admitted(run.attempt()) : isStrict() ? state.asked() : state);
+        call.setReplay(missed.isEmpty() ? state.admitted(run.attempt()) : isStrict(request) ? state.asked() : state);
         return null;
     }
 
     /** Returns the effects about which a person must be asked, after {@link #check}. */
     List<GuardedCall> inQuestion() {
-        return isStrict() ? missed : List.of();
+        return isStrict(request) ? missed : List.of();
     }
 
     /** Notes that the attempt has met the call, and returns the verdict with its warning. The caller saves the call. */
@@ -115,11 +127,11 @@ final class ReplayCheck {
             return verdict;
         }
         call.setReplay(call.replay().claimed(run.attempt(), change.view().at().value()));
-        String warning = isStrict() ? null : new RepeatQuestion(change, List.of(), missed).reason();
+        String warning = isStrict(request) ? null : new RepeatQuestion(change, List.of(), missed).reason();
         return new Verdict.Execute(execute.key(), execute.claim(), execute.idempotencyKey(), warning);
     }
 
-    private boolean isStrict() {
+    private static boolean isStrict(BeginGuard request) {
         return Boolean.TRUE.equals(request.policy().isStrict());
     }
 
@@ -173,10 +185,7 @@ final class ReplayCheck {
     }
 
     private boolean mayRepeat(GuardedCall effect) {
-        String task = effect.replay().task();
-        return effect.replay().claimedIn() > call.replay().admittedIn()
-                && (task == null
-                        || task.equals(Objects.requireNonNull(request.replay()).task()));
+        return effect.replay().claimedIn() > call.replay().admittedIn() && concerns(effect, request);
     }
 
     /** A retry that succeeds does not reach the handler of its error. Only that handler's tools could repeat its effects. */

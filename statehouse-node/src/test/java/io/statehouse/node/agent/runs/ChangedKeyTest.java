@@ -3,13 +3,17 @@ package io.statehouse.node.agent.runs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.statehouse.node.agent.method.DocumentBuilder;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A resumed run that derives another key from equal arguments, as when the key reads the tenant. */
 class ChangedKeyTest extends RunFixture {
     private static final String STRICT = "'is_strict':true";
+    private static final String ENTRY = "'entry':'bill','request':'q'";
+    private static final String OWN = "'plan':null,'replay':{'is_own':true,'errors':0}";
     private static final String NORTH = key("north/7", "north/7");
     private static final String SOUTH = key("south/7", "south/7");
     private static final String MASKED_NORTH = key("north/7", "[masked]/7");
@@ -67,5 +71,52 @@ class ChangedKeyTest extends RunFixture {
         first.release("failed");
 
         assertThat(verdict(resume(first).begin("t1", STRICT, SOUTH))).isEqualTo("reuse");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"succeeded", "unknown"})
+    void replayedFunctionDoesNotGetTheOutcomeOfAnotherKey(String outcome) {
+        Attempt first = start("s", "r1", ENTRY);
+        first.execute("north", outcome, STRICT, OWN, RECONCILES, NORTH);
+        first.release("failed");
+        Attempt run = new Attempt("s", "r1");
+        run.acquire("new", ENTRY);
+
+        assertThat(verdict(run.begin("south", STRICT, OWN, RECONCILES, SOUTH))).isEqualTo("wait");
+        pass(Duration.ofSeconds(10));
+        DocumentBuilder paused = run.begin("south", STRICT, OWN, RECONCILES, SOUTH);
+
+        assertThat(texts(items(approval(paused.text("id")), "earlier"), "key")).containsExactly("pay/north/7");
+        decide(paused.text("id"), "approved");
+        assertThat(run.execute("south", "succeeded", STRICT, OWN, RECONCILES, SOUTH))
+                .isEqualTo("pay/south/7");
+    }
+
+    @Test
+    void blockedCallDoesNotLookUpTheOutcomeOfAnotherKey() {
+        String typed = RECONCILES + ",'types':[],'idempotency_key':'i'";
+        Attempt first = start("s", "r1");
+        first.execute("north", "unknown", STRICT, OWN, typed, NORTH);
+        first.release("paused");
+
+        DocumentBuilder paused = resume(first).begin("south", STRICT, OWN, typed, SOUTH);
+
+        assertThat(verdict(paused)).isEqualTo("pause");
+        assertThat(paused.text("id")).isEqualTo("pay/north/7");
+    }
+
+    @Test
+    void replayedFunctionMayReachItsKeysInAnotherOrder() {
+        Attempt first = start("s", "r1");
+        decide(first.begin("north", STRICT, OWN, APPROVAL, NORTH).text("id"), "approved");
+        first.release("paused");
+        Attempt run = resume(first);
+
+        decide(run.begin("south", STRICT, OWN, APPROVAL, SOUTH).text("id"), "approved");
+
+        assertThat(run.execute("south", "succeeded", STRICT, OWN, APPROVAL, SOUTH))
+                .isEqualTo("pay/south/7");
+        assertThat(run.execute("north", "succeeded", STRICT, OWN, APPROVAL, NORTH))
+                .isEqualTo("pay/north/7");
     }
 }
