@@ -164,8 +164,9 @@ final class EarlierCalls {
 
     /** Returns the run's calls whose plans were replaced, and which this attempt has not made. */
     Stream<GuardedCall> leftBehind() {
-        Stream<Earlier> replaced =
-                isKeyedFunction() ? Stream.empty() : unaccounted().filter(this::isReplaced);
+        Stream<Earlier> replaced = isKeyedFunction() && !followsPlan()
+                ? Stream.empty()
+                : unaccounted().filter(this::isReplaced);
         return Stream.concat(replaced.map(Earlier::call), reportedAsDisplaced());
     }
 

@@ -50,6 +50,20 @@ class ReplannedToolsTest extends RunFixture {
         pay(tools.getFirst(), "reuse");
     }
 
+    @Test
+    void approvalThatAnotherPlanLeavesBehindDoesNotKeepTheRunReady() {
+        Call first = plan(List.of("a8"), replaced).getFirst();
+        String left = begin(first).text("id");
+        decide(left, "approved");
+        worker = worker.resumeAfter("paused");
+
+        String pending = begin(plan(List.of("A-8"), first.plan()).getFirst()).text("id");
+        worker.attempt.release("paused");
+
+        assertThat(texts(pauses(), "ref")).containsExactly(pending);
+        assertThat(withdrawal(left)).isEqualTo("its run was resumed and did not plan the call again");
+    }
+
     private List<Call> plan(List<String> orders, String... left) {
         String request = worker.ask("", List.of(RecordingWorker.user("refund")));
         List<Call> tools = orders.stream()
