@@ -5,7 +5,7 @@ import { Readable } from "node:stream";
 import { describe, test } from "node:test";
 import { setTimeout as sleep } from "node:timers/promises";
 import { Stream } from "openai/streaming";
-import { currentRun, House, isPause, ResultUnavailable, RunPaused } from "../src/house.js";
+import { currentRun, House, isPause, oncePerRun, ResultUnavailable, RunPaused } from "../src/house.js";
 import { Recorder } from "../src/runs.js";
 import { testClient } from "../src/testing.js";
 
@@ -128,6 +128,27 @@ describe("resumed entry functions", { concurrency: true }, () => {
       assert.deepEqual([asked, effects.length, isWarned], api === "House" ? [["pay House"], 1, false] : [[], 3, true]);
     });
   }
+
+  test("the same arguments resume a failed run, and other arguments begin a new one", async () => {
+    const { house } = await setUp();
+    const [credits, fail] = [[] as string[], once(new Error("the model is down"))];
+    const credit = house.guard({ name: "credit", key: oncePerRun }, ({ order }: Order) => credits.push(order));
+    const answer = house.entry("answer", (_text: string) => credit(A).then(fail), { session: () => "s" });
+    await assert.rejects(answer("credit me"), /down/);
+    await answer("credit me");
+    assert.deepEqual([credits.length, (await house.runs("s")).length], [1, 1]);
+    await answer("once more");
+    assert.equal(credits.length, 2);
+  });
+
+  test("the same arguments resume an approved run", async () => {
+    const { db, house, effects, step } = await setUp();
+    const ship = step("ship", true);
+    const checkout = house.entry("checkout", (order: Order) => ship(order), { session: () => "s" });
+    await assert.rejects(checkout(A), RunPaused);
+    await Promise.all((await db.approvals("").pending()).map((one) => db.approvals("").approve(one, "ada")));
+    assert.deepEqual([await checkout(A), effects], ["ship", ["ship"]]);
+  });
 
   test("no guarded call starts after a pause, in finally or after allSettled", async () => {
     const { db, house, effects, step, resume } = await setUp();

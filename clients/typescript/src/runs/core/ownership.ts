@@ -130,7 +130,9 @@ export class Ownership {
     const { journals, version, leaseMs, masked } = settings;
     this.isNamed = options.runId !== undefined;
     const { declared = {} } = options;
-    this.declared = membersOf(this.isNamed ? declared : { ...declared, input: undefined }, masked);
+    // A run that begins before its first model request has only its input by which to recognize a resent message.
+    const hasInput = this.isNamed || (declared.isSelfContained && !settings.isLenient);
+    this.declared = membersOf(hasInput ? declared : { ...declared, input: undefined }, masked);
     this.rule = turnRule(settings.onMessage, declared.takesTurns);
     const answer = this.isNamed ? declared.answer : undefined;
     this.answer = answer && { digest: digest(toJson(answer.value)), question: answer.question };
