@@ -259,9 +259,12 @@ class UserErasureTest extends RunFixture {
         others.forEach(other -> assertThat(placesOf(other, copyOfStore())).isEqualTo(placesOf(other, before)));
         for (Backup backup : backups) {
             TreeStore restored = restored(backup.store());
-            assertThat(placesOf(user, restored))
-                    .as("restored from day %d", backup.day())
-                    .isEmpty();
+            Set<String> left = placesOf(user, restored);
+            if (needsConsent(backup.store())) {
+                // The horizon may have dropped these names before their erasure. Their values must still be gone.
+                left.removeIf(place -> place.matches("Key\\[.*] \\d+ "));
+            }
+            assertThat(left).as("restored from day %d", backup.day()).isEmpty();
             others.forEach(other -> assertThat(placesOf(other, restored)).isEqualTo(placesOf(other, backup.store())));
         }
     }
@@ -398,6 +401,14 @@ class UserErasureTest extends RunFixture {
                 StateMachine.open(store, Limits.DEFAULT),
                 log().query(machine -> machine.erasures().list(0, Integer.MAX_VALUE)));
         return store;
+    }
+
+    /** Returns whether a restore is refused without {@code --accept-incomplete-erasures}. */
+    private boolean needsConsent(TreeStore backup) {
+        return !OfflineErasure.incomplete(
+                        StateMachine.open(backup.copy(), Limits.DEFAULT),
+                        log().query(machine -> machine.erasures().list(0, Integer.MAX_VALUE)))
+                .isEmpty();
     }
 
     /** Returns the versions whose names or value contain a text. */
