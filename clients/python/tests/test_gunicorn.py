@@ -120,9 +120,6 @@ def fetch(url: str) -> bytes:
 @pytest.mark.parametrize("preload", ["no call", "sync call"])
 def test_preloaded_workers_commit(folder: Path, db: Client, address: str, worker: str, preload: str) -> None:
     variables = {"STATEHOUSE_ADDRESS": address, "STATEHOUSE_NAMESPACE": db.options.namespace, "PRELOAD": preload}
-    if preload == "sync call":
-        # The manual prescribes these for a master that has made calls.
-        variables |= {"GRPC_ENABLE_FORK_SUPPORT": "true", "GRPC_POLL_STRATEGY": "poll"}
     with gunicorn(folder, worker, **variables) as url, ThreadPoolExecutor(4) as pool:
         assert list(pool.map(fetch, [url] * REQUESTS)) == [b"counted"] * REQUESTS
     assert db.get("shop", "hits").value == REQUESTS
