@@ -58,7 +58,13 @@ final class ReplayCheck {
 
     /** Returns whether a person is asked before the request's new call is executed, while an earlier call's effect is unmet. */
     static boolean asksAbout(GuardedCall earlier, BeginGuard request) {
-        return isStrict(request) && request.replay() != null && earlier.replay().isOwn() && concerns(earlier, request);
+        // The check does not see a claim that a released worker or another run has made.
+        boolean isSeen = earlier.replay().claimedIn() > 0 || !earlier.hasEffect();
+        return isStrict(request)
+                && request.replay() != null
+                && earlier.replay().isOwn()
+                && isSeen
+                && concerns(earlier, request);
     }
 
     /** The entry function's calls concern all of the run, and those of a task only that task. */

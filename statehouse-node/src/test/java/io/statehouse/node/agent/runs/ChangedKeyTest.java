@@ -93,6 +93,18 @@ class ChangedKeyTest extends RunFixture {
     }
 
     @Test
+    void effectThatTheReplayCheckHasNotRecordedIsNotPaidAgain() {
+        Attempt first = start("s", "r1");
+        first.execute("north", "succeeded", "'plan':null", NORTH);
+        first.release("failed");
+        Attempt second = resume(first);
+        assertThat(verdict(second.begin("north", STRICT, OWN, NORTH))).isEqualTo("reuse");
+        second.release("failed");
+
+        assertThat(verdict(resume(second).begin("south", STRICT, OWN, SOUTH))).isEqualTo("reuse");
+    }
+
+    @Test
     void blockedCallDoesNotLookUpTheOutcomeOfAnotherKey() {
         String typed = RECONCILES + ",'types':[],'idempotency_key':'i'";
         Attempt first = start("s", "r1");
