@@ -26,6 +26,9 @@ class MutantsTest {
     private static final int RUNS_MAX = 3;
     private static final int MUTANTS = 49;
 
+    /** A simulation runs many consecutive seeds, so runs with adjacent seeds would repeat almost all of their cases. */
+    private static final long SEED_STRIDE = 1_000_000;
+
     /** How each trap did on the product as it is. */
     private static final Map<Trap, TrapRun.Outcome> CONTROLS = new HashMap<>();
 
@@ -76,7 +79,7 @@ class MutantsTest {
         int runs = 0;
         while (runs < RUNS_MAX && outcome.result() != TrapRun.Result.FAILED) {
             runs++;
-            outcome = new TrapRun(logs, seed + runs).run(mutation.trap(), mutation);
+            outcome = new TrapRun(logs, seed + runs * SEED_STRIDE).run(mutation.trap(), mutation);
         }
 
         System.out.println("MUTANT " + mutation.id() + " | " + mutation.sentence() + " | " + mutation.trap() + " | "

@@ -109,7 +109,7 @@ final class GuardSimulation {
 
     private void step() {
         if (!inFlight.isEmpty() && chance(25)) {
-            inFlight.remove(random.nextInt(inFlight.size())).run();
+            deliver(inFlight.remove(random.nextInt(inFlight.size())));
         } else if (chance(28)) {
             disturb();
         } else if (workers.isEmpty() || (workers.size() < WORKERS_MAX && chance(20))) {
@@ -119,6 +119,18 @@ final class GuardSimulation {
             if (!worker.step() || chance(3)) {
                 workers.remove(worker);
             }
+        }
+    }
+
+    /** The holds of {@link #disturb} seldom fall between a claim's decision and its commit, so some are aimed there. */
+    private void deliver(Runnable message) {
+        boolean isOvertaken = model.holds.isEmpty() && chance(10);
+        if (isOvertaken) {
+            people.hold("tool:pay");
+        }
+        message.run();
+        if (isOvertaken) {
+            people.liftHolds();
         }
     }
 
