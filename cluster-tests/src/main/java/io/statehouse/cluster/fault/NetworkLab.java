@@ -21,6 +21,7 @@ public final class NetworkLab implements AutoCloseable {
     private static final int LABS_MAX = 250;
     private static final int HOSTS_MAX = 200;
     private static final int PERCENT_MAX = 99;
+    private static final int FALLBACK_METRIC = 1_000_000;
 
     private final int lab;
     private final List<String> macs = new ArrayList<>();
@@ -56,6 +57,7 @@ public final class NetworkLab implements AutoCloseable {
         }
         NetworkLab network = new NetworkLab(claimNumber());
         try {
+            network.blockDefaultRoute();
             network.layBridge();
             for (int host = 1; host <= hosts; host++) {
                 network.connect(host);
@@ -189,6 +191,14 @@ public final class NetworkLab implements AutoCloseable {
         }
         throw new IllegalStateException(
                 "all " + LABS_MAX + " labs are taken; remove stale ones with: ip netns del shlab<N>-switch");
+    }
+
+    /**
+     * Keeps packets for the lab's subnet on this machine. The route outlasts {@link #close}, because a client that still
+     * reconnects then would otherwise reach the default gateway. Any other route to the subnet takes precedence.
+     */
+    private void blockDefaultRoute() {
+        Shell.type("ip route replace unreachable " + address(0) + "/24 metric " + FALLBACK_METRIC);
     }
 
     private void layBridge() {

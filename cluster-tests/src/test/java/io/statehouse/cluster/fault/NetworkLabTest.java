@@ -60,6 +60,23 @@ class NetworkLabTest {
                 .doesNotContain(namespace);
     }
 
+    @Test
+    void theAddressOfAClosedLabIsNotRoutedToTheDefaultGateway() {
+        assumeTrue(NetworkLab.obstacle().isEmpty(), NetworkLab.obstacle());
+        String address;
+        try (NetworkLab lab = NetworkLab.build(1)) {
+            address = lab.address(1);
+            assertThat(route(address)).contains("dev shlab");
+        }
+
+        assertThat(route(address)).doesNotContain(" via ");
+    }
+
+    /** Returns the kernel's route to an address, or its error, without sending a packet. */
+    private static String route(String address) {
+        return Shell.run("sh", "-c", "ip route get " + address + " 2>&1 || true");
+    }
+
     /** Whether a TCP connection attempt from one host gets any answer from another: a refusal is one, silence is none. */
     private static boolean answers(NetworkLab lab, int from, int to) {
         return connects(lab, from, lab.address(to));
