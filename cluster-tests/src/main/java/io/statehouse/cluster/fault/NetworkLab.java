@@ -195,7 +195,7 @@ public final class NetworkLab implements AutoCloseable {
 
     /**
      * Keeps packets for the lab's subnet on this machine. The route outlasts {@link #close}, because a client that still
-     * reconnects then would otherwise reach the default gateway. Any other route to the subnet takes precedence.
+     * reconnects then would otherwise reach the default gateway. An open lab's own route takes precedence.
      */
     private void blockDefaultRoute() {
         Shell.type("ip route replace unreachable " + address(0) + "/24 metric " + FALLBACK_METRIC);
